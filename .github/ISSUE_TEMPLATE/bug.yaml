@@ -24,6 +24,6 @@ body:
     id: versions
     attributes:
       label: Versions
-      placeholder: etcdctl-stack 0.1.0, Kubernetes 1.34, etcd 3.6.16
+      placeholder: etcdctl-stack 0.1.0, Kubernetes 1.34, etcd 3.6.18
     validations:
       required: true

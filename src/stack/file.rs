@@ -130,9 +130,9 @@ pub(super) struct ClusterSection {
     #[schemars(range(min = 1, max = 7), extend("default" = 3))]
     pub members: Option<u8>,
     /// etcd version, without a leading `v`. It determines the image tag and which flags are accepted. Defaults
-    /// to `3.6.16` for a new cluster; a running cluster keeps its version. 3.5 must be 3.5.11 or newer. 3.3 and
+    /// to `3.6.18` for a new cluster; a running cluster keeps its version. 3.5 must be 3.5.11 or newer. 3.3 and
     /// 3.4 are accepted only with `[inherited]`, so that you can upgrade an adopted cluster to 3.5.
-    #[schemars(regex(pattern = r"^3\.[34567]\.[0-9]+$"), extend("examples" = ["3.6.16"]))]
+    #[schemars(regex(pattern = r"^3\.[34567]\.[0-9]+$"), extend("examples" = ["3.6.18"]))]
     pub version: Option<String>,
     /// Whether the cluster hibernates: all members are stopped, and their volumes are
     /// kept. Once this is removed, they start again with their data. Defaults to

@@ -217,12 +217,28 @@ pub struct Image {
     pub repository: String,
     /// The tag; `v<version>` unless pinned.
     pub tag: String,
+    /// Whether the file sets `image.tag`. The tag then does not follow `cluster.version`.
+    #[serde(skip)]
+    pub has_own_tag: bool,
     /// `sha256:...`, when pinned.
     pub digest: Option<String>,
     /// `Always`, `IfNotPresent` or `Never`.
     pub pull_policy: String,
     /// Names of image pull Secrets in the namespace.
     pub pull_secrets: Vec<String>,
+}
+
+impl Image {
+    /// Describes the edit of the stack file that makes the members run `version`.
+    pub fn describe_edit_to(&self, version: Version) -> String {
+        let image_keys = match (self.has_own_tag, self.digest.is_some()) {
+            (false, false) => return format!("set `cluster.version` to \"{version}\""),
+            (true, false) => "`image.tag`",
+            (false, true) => "`image.digest`",
+            (true, true) => "`image.tag` and `image.digest`",
+        };
+        format!("set `cluster.version` to \"{version}\", and point {image_keys} to that release")
+    }
 }
 
 /// Where each member keeps its data.

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::{Budget, ClientTls, Compaction, PeerTls, Spread, Stack, StorageKind};
-use crate::value::repair::Repair;
+use crate::value::{
+    repair::Repair,
+    version::{Outdated, Version},
+};
 
 /// A checklist item that the stack does not meet.
 pub struct ChecklistGap {
@@ -11,7 +14,7 @@ pub struct ChecklistGap {
     /// What can go wrong with the current setting.
     pub risk: String,
     /// The setting to change, and the cost of changing it.
-    pub remedy: &'static str,
+    pub remedy: String,
 }
 
 /// Returns the checklist items that the stack does not meet, most serious first.
@@ -138,18 +141,30 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<ChecklistGap> {
     checklist
         .into_iter()
         .filter(|(is_unmet, ..)| *is_unmet)
-        .map(|(_, key, risk, remedy)| ChecklistGap { key, risk: risk.to_owned(), remedy })
+        .map(|(_, key, risk, remedy)| ChecklistGap { key, risk: risk.to_owned(), remedy: remedy.to_owned() })
         .collect()
 }
 
-/// Returns the settings that are risky, but right for some applications. They do not fail the check.
+/// Returns the risks that do not fail the check. Compaction is rightly off for some applications. An outdated etcd
+/// must not fail it either, or upgrading this tool would block every other edit of an unchanged file.
 pub(crate) fn warnings(stack: &Stack) -> Vec<ChecklistGap> {
-    Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| ChecklistGap {
+    let version = Outdated::of(stack.version).map(|outdated| ChecklistGap {
+        key: "cluster.version",
+        risk: outdated.to_string(),
+        remedy: format!(
+            "{}. The change causes a rolling restart",
+            stack.image.describe_edit_to(outdated.newest)
+        ),
+    });
+    let compaction = (stack.etcd.auto_compaction == Compaction::Off).then(|| ChecklistGap {
         key: "etcd.auto_compaction",
-        risk: "compaction is off, so old revisions fill the quota unless the application compacts them".to_owned(),
+        risk: "compaction is off, so old revisions fill the quota unless the application compacts them"
+            .to_owned(),
         remedy: "set it to \"1h\" unless the application runs its own compaction (as kube-apiserver does). \
-            The change causes a rolling restart",
-    }))
+            The change causes a rolling restart"
+            .to_owned(),
+    });
+    version.into_iter().chain(compaction).collect()
 }
 
 const REQUIRED_ANTI_AFFINITY: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
@@ -157,7 +172,7 @@ const PLACEHOLDER: &str = "change-me";
 
 /// Returns the stack file that `init --production` writes.
 pub fn starter(name: &str) -> String {
-    let version = crate::value::version::Version::DEFAULT;
+    let version = Version::DEFAULT;
     let image = "change-me/etcdctl-stack:change-me-tag";
     format!(
         r#"# Replace each {PLACEHOLDER}, and then run `etcdctl-stack check --production` on this file.
@@ -230,6 +245,27 @@ mod tests {
             let file = file.replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
             let stack = crate::stack::parse_and_check("orders.toml", &file).unwrap().stack;
             assert_eq!((unmet_checklist_items(&stack).len(), warnings(&stack).len()), (0, count));
+        }
+    }
+
+    #[test]
+    fn outdated_etcd_warns_with_an_edit_that_covers_the_image() {
+        let file =
+            starter("orders").replace(PLACEHOLDER, "ours").replace(&Version::DEFAULT.to_string(), "3.6.16");
+        let digest = format!("digest = 'sha256:{}'", "0".repeat(64));
+        for (image, keys) in
+            [("", &[][..]), ("tag = 'v3.6.16'", &["image.tag"]), (&digest, &["image.digest"])]
+        {
+            let stack = crate::stack::parse_and_check("orders.toml", &format!("{file}[image]\n{image}"))
+                .unwrap()
+                .stack;
+            let [ChecklistGap { risk, remedy, .. }] = &warnings(&stack)[..] else { panic!("one warning") };
+            assert!(unmet_checklist_items(&stack).is_empty() && risk.contains("etcd#22867"), "{risk}");
+            assert!(
+                remedy.starts_with(&format!("set `cluster.version` to \"{}\"", Version::DEFAULT)),
+                "{remedy}"
+            );
+            assert_eq!(Vec::from_iter(remedy.split('`').filter(|part| part.starts_with("image."))), keys);
         }
     }
 

@@ -12,17 +12,21 @@ use std::{
 use serde::{Serialize, Serializer};
 use thiserror::Error;
 
+pub use self::faults::Outdated;
+
+mod faults;
+
 const FLAGS: &str = include_str!("version/flags.txt");
 
 /// Increment this whenever the same inputs start to produce a different plan. That invalidates earlier approvals.
-pub(crate) const PLAN_SEMANTICS: u32 = 21;
+pub(crate) const PLAN_SEMANTICS: u32 = 22;
 
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version {
     /// The major version, which is 3 in all supported releases.
     pub major: u16,
-    /// The minor version, such as 6 in `3.6.16`.
+    /// The minor version, such as 6 in `3.6.18`.
     pub minor: u16,
     /// The patch release.
     pub patch: u16,
@@ -41,7 +45,11 @@ pub enum VersionError {
 
 impl Version {
     /// The version that a new cluster runs if its stack file does not set one.
-    pub const DEFAULT: Self = Self::new(3, 6, 16);
+    pub const DEFAULT: Self = Self::new(3, 6, 18);
+
+    /// The newest known release of each minor version. `flags.txt` is based on these releases, and `tools/newest-etcd`
+    /// checks that etcd has published no newer one.
+    const NEWEST: [Self; 3] = [Self::new(3, 5, 37), Self::DEFAULT, Self::new(3, 7, 5)];
 
     /// The minor versions whose flags are known, oldest first.
     pub const MINORS: [u16; 3] = [5, 6, 7];
@@ -58,7 +66,7 @@ impl Version {
         Self { major, minor, patch }
     }
 
-    /// Parses the version at the start of an image tag, such as `v3.6.16`, `3.6.4-0` or `v3.6.16-debian-12-r3`. Returns
+    /// Parses the version at the start of an image tag, such as `v3.6.18`, `3.6.4-0` or `v3.6.18-debian-12-r3`. Returns
     /// `None` for a floating tag such as `v3.6`.
     pub fn of_tag(tag: &str) -> Option<Self> {
         tag.strip_prefix('v').unwrap_or(tag).split(['-', '_']).next()?.parse().ok()
@@ -69,10 +77,14 @@ impl Version {
         Self::of_tag(image.split('@').next()?.rsplit_once(':')?.1)
     }
 
-    /// Returns the newest known release of a minor version such as `3.6`. `flags.txt` is based on these releases.
+    /// Returns the newest known release of a minor version such as `3.6`.
     pub fn newest(minor: &str) -> Option<Self> {
-        const ALL: [Version; 3] = [Version::new(3, 5, 35), Version::DEFAULT, Version::new(3, 7, 3)];
-        ALL.into_iter().find(|version| minor == format!("{}.{}", version.major, version.minor))
+        Self::newest_of_minor(minor.strip_prefix("3.")?.parse().ok()?)
+    }
+
+    /// Returns the newest known release of 3.`minor`.
+    pub fn newest_of_minor(minor: u16) -> Option<Self> {
+        Self::NEWEST.into_iter().find(|version| version.minor == minor)
     }
 
     /// Returns true if this minor version is supported, which means that we know its flags.
@@ -88,7 +100,7 @@ impl Version {
     /// Returns the version to write into an imported stack file. A 3.5 release that lacks `/livez` and `/readyz` is
     /// replaced with the newest 3.5 release. Any other version is returned unchanged.
     pub fn usable(self) -> Self {
-        if self.lacks_probes() { Self::newest("3.5").unwrap_or(self) } else { self }
+        if self.lacks_probes() { Self::newest_of_minor(5).unwrap_or(self) } else { self }
     }
 
     /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.
@@ -137,7 +149,7 @@ impl Serialize for Version {
     }
 }
 
-/// Strips the patch number from a version: `3.6.16` becomes `3.6`.
+/// Strips the patch number from a version: `3.6.18` becomes `3.6`.
 pub fn minor_of(version: &str) -> &str {
     version.match_indices('.').nth(1).map_or(version, |(at, _)| &version[..at])
 }
@@ -235,7 +247,7 @@ const fn gate(name: &'static str, flag: Option<&'static str>, minors: &'static [
     Gate { name, flag, minors }
 }
 
-/// From `server/features/etcd_features.go` of 3.6.16 and 3.7.3.
+/// From `server/features/etcd_features.go` of 3.6.18 and 3.7.5.
 const GATES: &[Gate] = &[
     gate("AllAlpha", None, &[6, 7]),
     gate("AllBeta", None, &[6, 7]),
@@ -290,18 +302,18 @@ mod tests {
         assert_eq!(Version::of_image("host:5000/etcd@sha256:ab"), None);
     }
 
-    const OLD: Version = Version::new(3, 5, 35);
-    const NEW: Version = Version::new(3, 7, 3);
+    const OLD: Version = Version::new(3, 5, 37);
+    const NEW: Version = Version::new(3, 7, 5);
 
     #[test]
     fn a_version_is_three_numbers() {
-        assert_eq!("3.6.16".parse(), Ok(Version::DEFAULT));
-        for wrong in ["", "3", "3.6", "3.6.16.1", "3.6.x", "3.06.1", "3.6.+1", "3.6.-1", "3.6.16-rc.0", "vx"]
+        assert_eq!("3.6.18".parse(), Ok(Version::DEFAULT));
+        for wrong in ["", "3", "3.6", "3.6.18.1", "3.6.x", "3.06.1", "3.6.+1", "3.6.-1", "3.6.18-rc.0", "vx"]
         {
             assert_eq!(wrong.parse::<Version>(), Err(VersionError::NotThreeNumbers(wrong.to_owned())));
         }
-        let tag = "v3.6.16".parse::<Version>().unwrap_err();
-        assert_eq!(tag.to_string(), "`v3.6.16` starts with a `v`; write `3.6.16`");
+        let tag = "v3.6.18".parse::<Version>().unwrap_err();
+        assert_eq!(tag.to_string(), "`v3.6.18` starts with a `v`; write `3.6.18`");
     }
 
     #[test]

@@ -233,7 +233,7 @@ fn init_leaves_out_unusable_chart_values_and_lists_them() {
     fs::write(dir.path().join("values.yaml"), values).expect("written");
     let (code, file) = script(dir.path(), "tool init - --chart bitnami/etcd --from values.yaml");
     let (kept, left) = file.split_once("Not carried over:").expect("a list");
-    assert!(code == Some(0) && kept.contains("version = \"3.5.35\"") && !kept.contains("1000"), "{file}");
+    assert!(code == Some(0) && kept.contains("version = \"3.5.37\"") && !kept.contains("1000"), "{file}");
     assert!(left.contains("autoCompactionMode") && left.contains("autoCompactionRetention"), "{file}");
 }
 

@@ -28,7 +28,7 @@ pub fn blank() -> Draft {
         checks: Vec::new(),
         etcd: None,
         recorded: None,
-        version: "3.6.16".into(),
+        version: "3.6.18".into(),
         resolved_intent: Default::default(),
         saved: None,
         guard: Default::default(),

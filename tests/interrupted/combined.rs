@@ -97,7 +97,7 @@ fn replaces_a_lost_member(world: &Simulator, ordinal: usize) {
 #[test]
 fn member_replacement_during_a_downgrade_completes() {
     let restarts = |action: &Action| matches!(action, Action::Restart { .. });
-    for (from, to) in [("3.7.3", "3.6.16"), ("3.6.16", "3.5.35")] {
+    for (from, to) in [("3.7.3", "3.6.18"), ("3.6.18", "3.5.37")] {
         for restarted in 0..3 {
             let mut world = upgrading::bootstrapped(from);
             world.desired = stack(3, &format!("version = \"{to}\"\n"));

@@ -35,7 +35,7 @@ fn to(world: &Simulator, wanted: &str) -> Simulator {
 #[test]
 fn interrupted_upgrade_of_an_in_memory_cluster_completes() {
     let memory = "[storage]\nkind = \"memory\"\n";
-    let mut world = Simulator::new(stack(3, &format!("{}{memory}", version("3.6.16"))));
+    let mut world = Simulator::new(stack(3, &format!("{}{memory}", version("3.6.18"))));
     let goal = Goal { members: 3, ..Goal::default() };
     goal.reached_from(&world).expect("a founding");
     world.desired = stack(3, &format!("{}{memory}", version("3.7.3")));
@@ -45,10 +45,16 @@ fn interrupted_upgrade_of_an_in_memory_cluster_completes() {
 
 #[test]
 fn cluster_upgrades_and_downgrades_through_every_minor_version() {
-    let oldest = bootstrapped("3.5.35");
-    let middle = to(&oldest, "3.6.16");
+    let oldest = bootstrapped("3.5.37");
+    let middle = to(&oldest, "3.6.18");
     let newest = to(&middle, "3.7.3");
-    to(&to(&newest, "3.6.16"), "3.5.35");
+    to(&to(&newest, "3.6.18"), "3.5.37");
+}
+
+#[test]
+fn upgrade_to_a_3_7_that_reads_old_log_entries_never_switches_the_format() {
+    let calls = to(&bootstrapped("3.5.37"), "3.7.4").history();
+    assert!(!calls.iter().any(|call| call == "downgrade"), "{calls:?}");
 }
 
 #[test]
@@ -59,7 +65,7 @@ fn one_plan_upgrades_3_5_to_3_7_with_a_snapshot_before_each_minor_version() {
     let names = |version: &str| {
         plan.warnings.iter().any(|one| one.message.text().contains(&format!("/etcd:v{version}")))
     };
-    assert!(["3.5.35", "3.6.16", "3.7.3"].into_iter().all(names), "{:?} {:?}", plan.warnings, plan.blocked);
+    assert!(["3.5.37", "3.6.18", "3.7.3"].into_iter().all(names), "{:?} {:?}", plan.warnings, plan.blocked);
     let calls = to(&world, "3.7.3").history();
     assert_eq!(calls.iter().filter(|call| *call == "snapshot").count(), 2);
     // A sample of faults may miss the moment in which the format is switched.

@@ -15,7 +15,7 @@ pub struct Format {
     pub minor: u16,
     /// The minor version that the cluster is being downgraded to.
     pub downgrade: Option<u16>,
-    /// Whether the logs still have entries of etcd 3.5, which 3.7 does not read.
+    /// Whether the logs still have entries of etcd 3.5, which 3.7.0 to 3.7.3 cannot read.
     pub has_old_entries: bool,
     /// The versions that each member has started with, without repetitions in a row.
     pub started: BTreeMap<usize, Vec<Version>>,
@@ -55,12 +55,12 @@ impl State {
 
     /// Checks that a member can start on its data. The error is its log tail.
     pub fn reads_its_data(&self, ordinal: usize) -> Result<(), String> {
-        let minor = self.version(ordinal).minor;
+        let Version { minor, patch, .. } = self.version(ordinal);
         match &self.format {
             format if minor < format.minor => {
                 Err("invalid downgrade; server version is lower than determined cluster version".to_owned())
             }
-            format if minor == 7 && format.has_old_entries => {
+            format if minor == 7 && patch < 4 && format.has_old_entries => {
                 Err("panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)"
                     .to_owned())
             }

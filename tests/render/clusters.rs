@@ -25,7 +25,7 @@ fn member(ordinal: u64) -> MemberStatus {
         likely: None,
         performance: None,
         evidence: Vec::new(),
-        version: Some("3.6.16".into()),
+        version: Some("3.6.18".into()),
         node: Some(format!("worker-{ordinal}")),
         zone: Some("eu-1a".into()),
         db_size: Some(1_288_490_189),
@@ -113,9 +113,9 @@ fn status_prints_a_healthy_cluster_as_a_member_table() {
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  healthy  ·  quorum 2, can lose 1
 
 MEMBER    ROLE    HEALTH  VERSION  DATABASE          NODE      ZONE   ID
-orders-0  voter   ok      3.6.16   1.2 GiB of 6 GiB  worker-0  eu-1a  b31c
-orders-1  leader  ok      3.6.16   1.2 GiB of 6 GiB  worker-1  eu-1a  b31d
-orders-2  voter   ok      3.6.16   1.2 GiB of 6 GiB  worker-2  eu-1a  b31e
+orders-0  voter   ok      3.6.18   1.2 GiB of 6 GiB  worker-0  eu-1a  b31c
+orders-1  leader  ok      3.6.18   1.2 GiB of 6 GiB  worker-1  eu-1a  b31d
+orders-2  voter   ok      3.6.18   1.2 GiB of 6 GiB  worker-2  eu-1a  b31e
 
 certificates  2, the next to expire is orders-server in 365 days
 auth          on
@@ -132,8 +132,8 @@ fn status_lists_problems_below_the_member_table() {
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  UNHEALTHY  ·  quorum 2, can lose 0
 
 MEMBER    ROLE    HEALTH  VERSION  DATABASE          NODE      ZONE   ID
-orders-0  voter   ok      3.6.16   1.2 GiB of 6 GiB  worker-0  eu-1a  b31c
-orders-1  leader  ok      3.6.16   1.2 GiB of 6 GiB  worker-1  eu-1a  b31d
+orders-0  voter   ok      3.6.18   1.2 GiB of 6 GiB  worker-0  eu-1a  b31c
+orders-1  leader  ok      3.6.18   1.2 GiB of 6 GiB  worker-1  eu-1a  b31d
 orders-2  voter   NOT OK  -        -                 worker-2  -      b31e
 ✗ orders-2 is not running: CrashLoopBackOff: exit code 1
 ✗ NOSPACE alarm on orders-0: etcd refuses every write until the alarm is cleared
@@ -156,12 +156,12 @@ fn status_keeps_all_member_details_at_forty_columns() {
   quorum 2, can lose 0
 
 orders-0  voter, ok
-    version 3.6.16
+    version 3.6.18
     database 1.2 GiB of 6 GiB
     node worker-0  ·  zone eu-1a
     id b31c
 orders-1  leader, ok
-    version 3.6.16
+    version 3.6.18
     database 1.2 GiB of 6 GiB
     node worker-1  ·  zone eu-1a
     id b31d

@@ -72,7 +72,7 @@ Objects
   ~ StatefulSet/etcd-orders/orders  verified  ROLLING RESTART of 3 members
       ~ spec.template.spec.containers[etcd].image:
         - "registry.k8s.io/etcd:v3.6.15"
-        + "registry.k8s.io/etcd:v3.6.16"
+        + "registry.k8s.io/etcd:v3.6.18"
     2 objects unchanged: -v lists them
 
 Steps                                         voters  quorum  can lose
@@ -101,7 +101,7 @@ Objects
   ~ StatefulSet/etcd-orders/orders  verified  RESTART of 1 member with DOWNTIME
       ~ spec.template.spec.containers[etcd].image:
         - "registry.k8s.io/etcd:v3.6.15"
-        + "registry.k8s.io/etcd:v3.6.16"
+        + "registry.k8s.io/etcd:v3.6.18"
     2 objects unchanged: -v lists them
 
 Steps                                                            voters  quorum  can lose
@@ -191,7 +191,7 @@ fn step_remarks_move_below_the_step_on_narrow_terminals() {
       ROLLING RESTART of 3 members
       ~ spec.template.spec.containers[etcd].image:
         - "registry.k8s.io/etcd:v3.6.15"
-        + "registry.k8s.io/etcd:v3.6.16"
+        + "registry.k8s.io/etcd:v3.6.18"
     2 objects unchanged: -v lists them
 
 Steps

@@ -57,7 +57,7 @@ fn comment_groups_identical_plans_of_two_hundred_stacks_and_keeps_every_digest()
 fn comment_does_not_group_plans_with_reviewable_differences() {
     assert_eq!(rows(&[worlds::restart(), with_other_leader()]).len(), 1);
     let edits: [fn(&mut Draft); 5] = [
-        |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
+        |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.18".into()),
         |plan| plan.changes[0].fields[0].before = Some("registry.k8s.io/etcd:v3.6.14".into()),
         |plan| plan.warnings.push(WarningCode::Saved.warning("look")),
         |plan| drop(plan.steps.pop()),

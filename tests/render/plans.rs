@@ -48,7 +48,7 @@ Objects
       at least 2 members stay up
   + StatefulSet/etcd-orders/orders          predicted
       replicas   3, scaled up one by one as members join
-      image      registry.k8s.io/etcd:v3.6.16
+      image      registry.k8s.io/etcd:v3.6.18
       resources  cpu 250m, memory 512Mi (limit memory 2Gi)
       storage    8Gi each, class fast-ssd, kept on deletion
       args       --quota-backend-bytes=3865470566 and 2 more, -v lists them
@@ -106,7 +106,7 @@ Objects
       replicas   3, scaled up one by one
         as members join
       image
-        registry.k8s.io/etcd:v3.6.16
+        registry.k8s.io/etcd:v3.6.18
       resources  cpu 250m, memory 512Mi
         (limit memory 2Gi)
       storage    8Gi each, class

@@ -28,7 +28,7 @@ fn elsewhere() -> Draft {
     let mut plan = worlds::create();
     for change in &mut plan.changes {
         if let Some(image) = change.after.pointer_mut("/spec/template/spec/containers/0/image") {
-            *image = json!("docker.io/somebody/etcd:v3.6.16");
+            *image = json!("docker.io/somebody/etcd:v3.6.18");
         }
     }
     plan
@@ -114,7 +114,7 @@ fn rego_policy_on_members_denies_zero_fault_tolerance_and_unapproved_registries(
                 &format!("after step s5 no member may fail: {seal}"),
             ],
         ),
-        says("elsewhere", &["StatefulSet/etcd-orders/orders would run docker.io/somebody/etcd:v3.6.16"]),
+        says("elsewhere", &["StatefulSet/etcd-orders/orders would run docker.io/somebody/etcd:v3.6.18"]),
     ];
     assert_eq!(all(MEMBERS), Ok(expected.to_vec()));
 }

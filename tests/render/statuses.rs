@@ -112,7 +112,7 @@ fn status(ordinal: usize) -> Status {
         member_id: id(ordinal),
         leader: id(1),
         role: Role::Voter,
-        version: "3.6.16".into(),
+        version: "3.6.18".into(),
         storage_version: String::new(),
         downgrade: None,
         db_size: 20_480,
@@ -173,9 +173,9 @@ fn three_voters_that_agree_are_healthy() {
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  healthy  ·  quorum 2, can lose 1
 
 MEMBER    ROLE    HEALTH  VERSION  DATABASE         NODE    ZONE  ID
-orders-0  voter   ok      3.6.16   20 KiB of 4 GiB  node-0  -     a0
-orders-1  leader  ok      3.6.16   20 KiB of 4 GiB  node-1  -     a1
-orders-2  voter   ok      3.6.16   20 KiB of 4 GiB  node-2  -     a2
+orders-0  voter   ok      3.6.18   20 KiB of 4 GiB  node-0  -     a0
+orders-1  leader  ok      3.6.18   20 KiB of 4 GiB  node-1  -     a1
+orders-2  voter   ok      3.6.18   20 KiB of 4 GiB  node-2  -     a2
 
 address       https://orders.etcd-orders.svc:2379
 links passed  Service, members, quorum
@@ -301,9 +301,9 @@ fn status_with_a_leftover_learner_is_healthy_and_suggests_apply() {
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  healthy  ·  quorum 2, can lose 0
 
 MEMBER    ROLE     HEALTH  VERSION  DATABASE         NODE    ZONE  ID
-orders-0  voter    ok      3.6.16   20 KiB of 4 GiB  node-0  -     a0
-orders-1  leader   ok      3.6.16   20 KiB of 4 GiB  node-1  -     a1
-orders-2  learner  ok      3.6.16   20 KiB of 4 GiB  node-2  -     a2
+orders-0  voter    ok      3.6.18   20 KiB of 4 GiB  node-0  -     a0
+orders-1  leader   ok      3.6.18   20 KiB of 4 GiB  node-1  -     a1
+orders-2  learner  ok      3.6.18   20 KiB of 4 GiB  node-2  -     a2
 ! a learner is left over from an unfinished apply: apply again
 
 address       https://orders.etcd-orders.svc:2379
@@ -417,7 +417,7 @@ fn status_shows_no_leader_after_the_leader_and_quorum_are_lost() {
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  UNHEALTHY  ·  no quorum
 
 MEMBER    ROLE   HEALTH  VERSION  DATABASE         NODE    ZONE  ID
-orders-0  voter  NOT OK  3.6.16   20 KiB of 4 GiB  node-0  -     a0
+orders-0  voter  NOT OK  3.6.18   20 KiB of 4 GiB  node-0  -     a0
 orders-1  voter  NOT OK  -        -                -       -     a1
 orders-2  voter  NOT OK  -        -                -       -     a2
 ✗ orders-0 reports a leader that is not confirmed by a quorum

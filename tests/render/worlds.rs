@@ -253,7 +253,7 @@ fn changed(fields: Vec<FieldChange>) -> Change {
 
 fn image() -> FieldChange {
     let image = |patch: u8| Some(format!("registry.k8s.io/etcd:v3.6.{patch}").into());
-    field("spec.template.spec.containers[etcd].image", image(15), image(16))
+    field("spec.template.spec.containers[etcd].image", image(15), image(18))
 }
 
 /// A growing cluster with two things in the way, one in a server's own words.
@@ -352,7 +352,7 @@ fn service(cluster_ip: &str) -> Value {
 
 fn stateful_set() -> Value {
     let container = json!({
-        "image": "registry.k8s.io/etcd:v3.6.16",
+        "image": "registry.k8s.io/etcd:v3.6.18",
         "args": ["--name=$(NAME)", "--data-dir=/var/lib/etcd", "--quota-backend-bytes=3865470566"],
         "resources": {
             "requests": { "cpu": "250m", "memory": "512Mi" },

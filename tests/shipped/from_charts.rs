@@ -43,7 +43,7 @@ fn init_from_a_cluster_keeps_its_names_and_options() {
         (
             "incubator-0.4",
             "3.4.23",
-            &["claim = \"datadir\"", "data_dir = \"default.etcd\"", "accept_plain = true", "\"3.5.35\""],
+            &["claim = \"datadir\"", "data_dir = \"default.etcd\"", "accept_plain = true", "\"3.5.37\""],
         ),
         ("incubator-0.7", "3.3.27", &["version = \"3.4.", "client_service = \"orders-etcd-client\""]),
         ("kubernetes-etcd-cluster", "3.4.23", &["peer_service = \"etcd\"", "claim = \"data\""]),
@@ -61,7 +61,7 @@ fn init_from_a_cluster_keeps_its_names_and_options() {
                 "root_password = \"cache-etcd/etcd-root-password\"",
             ],
         ),
-        ("etcd-cluster", "3.5.35", &["[tls.existing]", "client_secret = \"etcd-cluster-server\""]),
+        ("etcd-cluster", "3.5.37", &["[tls.existing]", "client_secret = \"etcd-cluster-server\""]),
         // A newer cluster stays at its minor version.
         ("bitnami", "3.6.1", &["version = \"3.6."]),
     ];
@@ -83,7 +83,7 @@ fn init_from_a_cluster_rejects_an_etcd_version_that_cannot_be_adopted() {
 
 #[test]
 fn init_sets_low_resource_requests_if_the_pods_had_none() {
-    let mut theirs = cluster("bitnami", "3.5.35");
+    let mut theirs = cluster("bitnami", "3.5.37");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["resources"] = Value::Null;
     let text = from_cluster(&theirs, HostNames::Short).expect("a stack file").text;
     assert!(text.contains("cpu = \"10m\"") && text.contains("low defaults"), "{text}");
@@ -100,7 +100,7 @@ fn init_keeps_implicit_etcd_defaults_and_reports_that_env_from_was_not_read() {
 
 #[test]
 fn init_detects_password_and_config_files_of_newer_bitnami_charts() {
-    let mut theirs = cluster("bitnami", "3.5.35");
+    let mut theirs = cluster("bitnami", "3.5.37");
     let spec = &mut theirs.stateful_set.body["spec"]["template"]["spec"];
     spec["volumes"] =
         json!([{ "name": "secrets", "projected": { "sources": [{ "secret": { "name": "cache" } }] } }]);
@@ -119,7 +119,7 @@ fn init_detects_password_and_config_files_of_newer_bitnami_charts() {
 
 /// The stack file for Bitnami's chart with these further arguments, and this change to its pods.
 fn bitnami_with(arguments: &[&str], change: impl FnOnce(&mut Value)) -> String {
-    let mut theirs = cluster("bitnami", "3.5.35");
+    let mut theirs = cluster("bitnami", "3.5.37");
     let spec = &mut theirs.stateful_set.body["spec"]["template"]["spec"];
     spec["containers"][0]["args"] = json!(arguments);
     change(spec);
@@ -180,7 +180,7 @@ fn init_from_a_cluster_keeps_the_node_port_that_clients_use() {
         json!([peer, { "name": "grpc", "port": 80, "targetPort": "grpc", "nodePort": 30079 }]),
     ];
     for ports in port_lists {
-        let mut theirs = cluster("bitnami", "3.5.35");
+        let mut theirs = cluster("bitnami", "3.5.37");
         let spec = &mut theirs.client_service.as_mut().unwrap().body["spec"];
         spec["type"] = json!("NodePort");
         spec["ports"] = ports;

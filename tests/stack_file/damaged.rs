@@ -136,7 +136,7 @@ proptest! {
 
 #[test]
 fn misspelt_key_is_named_with_its_suggestion_even_after_a_syntax_error() {
-    for rest in ["", "version = 3.6.16\n"] {
+    for rest in ["", "version = 3.6.18\n"] {
         let output = output(&format!("[cluster]\nmembres = 3\n{rest}"));
         assert!(output.contains("unknown key `cluster.membres`"), "{output}");
         assert!(output.contains("did you mean `members`?"), "{output}");

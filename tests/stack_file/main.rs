@@ -268,13 +268,13 @@ fn etcd_version_is_pinned_by_cluster_version_or_a_full_image_tag() {
     };
     let expected =
         |version: &str, pinned, tag: &str, warnings| (version.to_owned(), pinned, tag.to_owned(), warnings);
-    assert_eq!(version(""), expected("3.6.16", false, "v3.6.16", 0));
+    assert_eq!(version(""), expected("3.6.18", false, "v3.6.18", 0));
     assert_eq!(version("[cluster]\nversion = \"3.7.3\""), expected("3.7.3", true, "v3.7.3", 0));
     assert_eq!(version("[image]\ntag = \"3.5.21-0\""), expected("3.5.21", true, "3.5.21-0", 0));
-    assert_eq!(version("[image]\ntag = \"v3.6\""), expected("3.6.16", false, "v3.6", 2));
+    assert_eq!(version("[image]\ntag = \"v3.6\""), expected("3.6.18", false, "v3.6", 2));
     assert_eq!(
-        version("[cluster]\nversion = \"3.6.16\"\n[image]\ntag = \"v3.6.16-arm64\""),
-        expected("3.6.16", true, "v3.6.16-arm64", 0)
+        version("[cluster]\nversion = \"3.6.18\"\n[image]\ntag = \"v3.6.18-arm64\""),
+        expected("3.6.18", true, "v3.6.18-arm64", 0)
     );
 }
 

@@ -68,9 +68,9 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                     verdict += &format!(
                         "\n{}\n{}",
                         style.wrap(&style.mind("! "), 2, &what),
-                        style.wrap("  help: ", 8, remedy)
+                        style.wrap("  help: ", 8, &remedy)
                     );
-                    let mut finding = stacks::finding_without_location(code, &name, what, remedy);
+                    let mut finding = stacks::finding_without_location(code, &name, what, &remedy);
                     finding["severity"] = json!("warning");
                     finding["key"] = json!(key);
                     all.push(finding);

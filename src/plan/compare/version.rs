@@ -64,7 +64,7 @@ impl Comparison {
     fn check_version_step(&mut self, runs: Version, wanted: Version) {
         if runs.minor.abs_diff(wanted.minor) > 1 {
             let between = if runs < wanted { runs.minor + 1 } else { runs.minor - 1 };
-            let next = Version::newest(&format!("3.{between}"));
+            let next = Version::newest_of_minor(between);
             let next =
                 next.or_else(|| Version::INTERMEDIATE.into_iter().find(|version| version.minor == between));
             self.block(

@@ -174,7 +174,8 @@ fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
     run.digest = sha256(&json!(["rollback", "failed"]));
     let is_granted = |scene: &Scene| {
         let live = &scene.observed.live;
-        helm::allowances_granted_by_token("downtime-1", &scene.desired.stack, &scene.plan(), live).is_some()
+        helm::allowances_granted_by_token("downtime-1", &quickstart::desired("").stack, &scene.plan(), live)
+            .is_some()
     };
     assert!(is_granted(&scene), "an interrupted run keeps its token");
 

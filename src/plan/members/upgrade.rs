@@ -36,6 +36,9 @@ use crate::{
     world::observed::Journal,
 };
 
+/// The first release of 3.7 that can replay the log entries of etcd 3.5 (etcd#22804).
+const READS_LOGS_OF_3_5: Version = Version::new(3, 7, 4);
+
 /// The steps that a minor version change needs in addition to the restarts.
 #[derive(Debug, Default)]
 pub struct Upgrade {
@@ -54,7 +57,7 @@ pub struct Upgrade {
 enum Preparation {
     /// etcd 3.5 can mark current members as removed when it replays a log from 3.4. etcd 3.6 rejects those members.
     CheckRemovalMarks,
-    /// etcd 3.5 leaves log entries that crash 3.7, although 3.6 can read them.
+    /// etcd 3.5 leaves log entries that crash 3.7 before [`READS_LOGS_OF_3_5`], although 3.6 can read them.
     FlushLogs,
 }
 
@@ -167,7 +170,7 @@ fn preparation_for(context: PlanContext<'_>, wanted: Version) -> Option<Preparat
     let is_adopted = !context.desired.names.inherited.is_nothing();
     match wanted.minor {
         6 if is_adopted => Some(Preparation::CheckRemovalMarks),
-        7 => Some(Preparation::FlushLogs),
+        7 if wanted < READS_LOGS_OF_3_5 => Some(Preparation::FlushLogs),
         _ => None,
     }
 }
@@ -464,7 +467,7 @@ fn version_change_blocker(
     let floor =
         FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && running.oldest.minor < wanted.minor);
     if let Some(floor) = floor.filter(|floor| running.oldest < *floor) {
-        let newest = Version::newest(&major_minor(floor)).unwrap_or(floor);
+        let newest = Version::newest_of_minor(floor.minor).unwrap_or(floor);
         return refuse(&format!("that needs {floor} or newer"), &first(newest));
     }
     if context.observed.live.object(&context.desired.names.stateful_set()).is_none() {

@@ -14,7 +14,7 @@ pub const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 fn next_intermediate_version(running: Version, wanted: Version) -> Option<Version> {
     let is_too_old = FROM.iter().any(|floor| floor.minor == running.minor && running < *floor);
     let minor = running.minor + u16::from(!is_too_old);
-    let newest = Version::newest(&format!("3.{minor}"))?;
+    let newest = Version::newest_of_minor(minor)?;
     if minor < wanted.minor { Some(newest) } else { None }
 }
 

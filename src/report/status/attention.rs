@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use super::{ClusterStatus, MemberStatus};
 use crate::{
-    desired::Names,
+    desired::{Desired, Names},
+    stack::Stack,
     value::{
         command::Command,
         member::Role,
         message::{Message, message},
         quantity::count,
-        version::Version,
+        version::{Outdated, Version},
     },
     world::rules::{
         memory,
@@ -30,10 +31,12 @@ const EXTERNAL_RENEW_ADVICE: &str =
     "renew it with the program that issued it. This tool does not write that Secret";
 
 /// Returns the conditions that need attention, most urgent first.
-pub fn collect_warnings(status: &ClusterStatus, names: &Names) -> Vec<Message> {
+pub fn collect_warnings(status: &ClusterStatus, desired: &Desired) -> Vec<Message> {
     let members = &status.members;
     let urgent = oom_warnings(members).into_iter().chain(shared_node_warnings(status)).map(Message::from);
-    let later = certificate_expiry_warnings(status, names).into_iter().chain(version_warnings(members));
+    let later = certificate_expiry_warnings(status, &desired.names)
+        .into_iter()
+        .chain(version_warnings(members, &desired.stack));
     urgent.chain(database_space_warning(members)).chain(later.map(Message::from)).collect()
 }
 
@@ -141,15 +144,22 @@ fn certificate_expiry_warnings(status: &ClusterStatus, names: &Names) -> Vec<Str
     .collect()
 }
 
-fn version_warnings(members: &[MemberStatus]) -> Vec<String> {
+fn version_warnings(members: &[MemberStatus], stack: &Stack) -> Vec<String> {
     let versions = members.iter().filter_map(|member| member.version.as_ref()?.parse::<Version>().ok());
     let Some(oldest) = versions.min() else { return Vec::new() };
-    let minor = format!("{}.{}", oldest.major, oldest.minor);
-    let newest = Version::newest(&minor).filter(|newest| *newest > oldest);
-    let patch = newest.map(|newest| {
-        format!("etcd {oldest} lacks the fixes in {newest}: set `cluster.version` to \"{newest}\"")
+    let patch = Outdated::of(oldest).map(|outdated| {
+        let is_edited = stack.version_pinned
+            && stack.image.digest.is_none()
+            && Version::of_tag(&stack.image.tag)
+                .is_some_and(|wanted| wanted > oldest && Outdated::of(wanted).is_none());
+        if is_edited {
+            format!("{outdated}. The stack file already asks for a newer release, so run `apply`")
+        } else {
+            format!("{outdated}. To upgrade, {}", stack.image.describe_edit_to(outdated.newest))
+        }
     });
-    let outdated = (oldest.minor <= 5)
-        .then(|| format!("etcd {minor} is out of date: see docs/upgrades.md for how to upgrade to 3.6"));
-    patch.into_iter().chain(outdated).collect()
+    let minor = (oldest.minor <= 5).then(|| {
+        format!("etcd 3.{} is out of date: see docs/upgrades.md for how to upgrade to 3.6", oldest.minor)
+    });
+    patch.into_iter().chain(minor).collect()
 }

@@ -60,7 +60,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.add_attention(plan::describe_unfinished_adoption(desired, live));
     status.add_attention(restarts::warnings(live, now));
     status.add_notes(restarts::notes(live, now));
-    status.add_attention(attention::collect_warnings(status, &desired.names));
+    status.add_attention(attention::collect_warnings(status, desired));
     let evictions = plan::eviction::check(desired, observed);
     status.add_notes(evictions.describe_unchecked());
     status.add_attention(evictions.obstacles);

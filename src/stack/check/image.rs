@@ -23,6 +23,7 @@ pub(super) fn resolve_image(version: Option<&str>, section: ImageSection, f: &mu
     let version = declared.or(tagged).unwrap_or(Version::DEFAULT);
     let image = Image {
         repository: repository.unwrap_or_else(|| DEFAULT_REPOSITORY.to_owned()),
+        has_own_tag: tag.is_some(),
         tag: tag.unwrap_or_else(|| format!("v{version}")),
         digest,
         pull_policy: pull_policy.unwrap_or_else(|| "IfNotPresent".to_owned()),

@@ -134,7 +134,7 @@ fn version_after_adoption(running: Version) -> Result<Version, String> {
         }
     };
     let intermediate = Version::INTERMEDIATE.into_iter().find(|version| version.minor == minor);
-    let newest = intermediate.or_else(|| Version::newest(&format!("3.{minor}"))).unwrap_or(Version::DEFAULT);
+    let newest = intermediate.or_else(|| Version::newest_of_minor(minor)).unwrap_or(Version::DEFAULT);
     Ok(newest.max(running))
 }
 

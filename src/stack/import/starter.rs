@@ -17,7 +17,7 @@ namespace = "etcd-NAME"
 members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
 # Members refuse volumes without this directory. Keep it unique; it cannot change.
 data_folder = "etcd-NAME"
-# version = "3.6.16"          # pin it before you rely on this cluster
+# version = "3.6.18"          # pin it before you rely on this cluster
 
 # [storage]
 # size = "8Gi"                # can be raised later, but not lowered

@@ -73,8 +73,8 @@ const ONLY_ON_RUNNER: &str =
 fn ci_runner_blocks_a_run_that_deletes_data_or_changes_the_version_but_plan_only_warns() {
     let replace = Intent { replace: ["orders-1".to_owned()].into(), ..Intent::default() };
     for (mut world, command) in [
-        (upgrading::world("3.5.35", "3.6.16"), "apply FILE"),
-        (upgrading::world("3.7.3", "3.6.16"), "apply FILE"),
+        (upgrading::world("3.5.37", "3.6.18"), "apply FILE"),
+        (upgrading::world("3.7.3", "3.6.18"), "apply FILE"),
         (World::of(5, &format!("{SCALE_DOWN}[storage]\non_scale_down = 'delete'\n")), "apply FILE"),
         (World { intent: replace, ..World::bootstrapped() }, "apply FILE --replace orders-1"),
         (destroyed(World::wanting(DELETES_DATA), &[]), "destroy FILE"),
@@ -104,7 +104,7 @@ fn ci_runner_allows_a_plan_that_keeps_every_pvc_and_the_version() {
         World::of(5, SCALE_DOWN),
         World { intent: restore, ..World::bootstrapped() },
         // `destroy` ignores the version in the stack file.
-        destroyed(upgrading::world("3.5.35", "3.6.16"), &[]),
+        destroyed(upgrading::world("3.5.37", "3.6.18"), &[]),
     ] {
         let plan = planned_for(&world, Destination { is_strict: true, ..runner() });
         assert_eq!(reasons(&plan), []);

@@ -166,10 +166,10 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
         world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
     };
     assert_eq!(refused(&|_| {}), "");
-    let older = refused(&|earlier| earlier.version = Some("3.5.35".into()));
+    let older = refused(&|earlier| earlier.version = Some("3.5.37".into()));
     assert_eq!(
         older,
-        "the data from before the last restore was written by etcd 3.5.35, but the stack file asks for 3.6.16"
+        "the data from before the last restore was written by etcd 3.5.37, but the stack file asks for 3.6.18"
     );
     let plain = refused(&|earlier| {
         let first = earlier.members.get_mut("orders-0").expect("a member");
@@ -213,9 +213,9 @@ fn restore_is_blocked_if_the_snapshot_is_incompatible_with_the_cluster() {
     let table = [
         ("", Some(7), None, false, Some("the data format of etcd 3.7")),
         ("", Some(6), Some(5), true, None),
-        ("[cluster]\nversion = \"3.5.35\"\n", None, Some(5), false, None),
+        ("[cluster]\nversion = \"3.5.37\"\n", None, Some(5), false, None),
         (
-            "[cluster]\nversion = \"3.5.35\"\n",
+            "[cluster]\nversion = \"3.5.37\"\n",
             Some(6),
             Some(6),
             false,
@@ -290,7 +290,7 @@ fn restore_is_blocked_by_orphaned_pods_or_an_upgrade_or_missing_previous_data() 
 
     let mut newer = World::wanting("[cluster]\nversion = \"3.7.3\"\n");
     newer.intent.restore = snapshot();
-    assert_eq!(reasons(&newer.plan())[0].1, "a restore cannot also change etcd from 3.6.16 to 3.7.3");
+    assert_eq!(reasons(&newer.plan())[0].1, "a restore cannot also change etcd from 3.6.18 to 3.7.3");
 
     let mut orphaned = World::bootstrapped();
     orphaned.intent.restore = snapshot();

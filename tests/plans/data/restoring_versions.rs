@@ -52,13 +52,13 @@ fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
             world.intent.restore = snapshot();
             world.plan()
         };
-        for wanted in ["3.4.35", "3.6.16"] {
+        for wanted in ["3.4.35", "3.6.18"] {
             let reason = "etcd 3.4.35 has no `etcdutl`, so the restored cluster has to run 3.5";
             assert!(reasons(&plan(wanted)).contains(&("plan::cannot_restore", reason)), "{wanted}");
         }
-        let plan = plan("3.5.35");
+        let plan = plan("3.5.37");
         assert_eq!(reasons(&plan), []);
-        warns_of(&plan, "the restored cluster will run etcd 3.5.35, not 3.4.35");
+        warns_of(&plan, "the restored cluster will run etcd 3.5.37, not 3.4.35");
         warns_of(&plan, "`--restore previous` cannot undo this restore");
     }
 }
@@ -66,13 +66,13 @@ fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
 #[test]
 fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
     for runs in ["3.4.35", "3.5.32"] {
-        let mut world = adopted(runs, "3.5.35");
+        let mut world = adopted(runs, "3.5.37");
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = snapshot();
         let run = crate::harness::records::run(world.plan().into_draft().resolved_intent, None);
         let journal = world.journal();
-        (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
+        (journal.run, journal.version) = (Some(run), Some("3.5.37".into()));
         journal.data_dir = Some("default.etcd".into());
         journal
             .dormant_clusters
@@ -85,7 +85,7 @@ fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
 
 #[test]
 fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data() {
-    let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
+    let [old, middle, new] = ["3.4.35", "3.5.37", "3.6.18"];
     // Columns: previous version, template, members that answer, stack file, expected `old_version`.
     for (before, template, answering, wanted, expected) in [
         (middle, new, &[middle, middle][..], middle, middle),
@@ -123,15 +123,15 @@ fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data
 
 #[test]
 fn running_restore_stays_approved_when_a_member_restarts_with_another_version() {
-    for (runs, later) in [("3.4.35", "3.5.35"), ("3.5.35", "3.5.32")] {
-        let mut world = adopted(runs, "3.5.35");
+    for (runs, later) in [("3.4.35", "3.5.37"), ("3.5.37", "3.5.32")] {
+        let mut world = adopted(runs, "3.5.37");
         world.intent.restore = snapshot();
         let approved = begin(&mut world);
         run(&mut world, "orders-2", later);
         assert!(world.plan().resolved_intent.is_same(&approved), "{runs}");
         // Before the run begins, only a different minor version matters.
         world.journal().run = None;
-        assert_eq!(world.plan().resolved_intent.is_same(&approved), runs == "3.5.35");
+        assert_eq!(world.plan().resolved_intent.is_same(&approved), runs == "3.5.37");
     }
 }
 
@@ -139,10 +139,10 @@ fn running_restore_stays_approved_when_a_member_restarts_with_another_version() 
 #[test]
 fn restore_does_not_downgrade_stopped_members_after_an_unfinished_upgrade() {
     let mut world = world("3.7.3", "3.7.3");
-    unfinished_from(&mut world, "3.6.16");
+    unfinished_from(&mut world, "3.6.18");
     world.intent.restore = snapshot();
     begin(&mut world);
-    want(&mut world, "3.6.16");
+    want(&mut world, "3.6.18");
     world.pods().clear();
     world.members = Members::NotRunning;
     for restore in [snapshot(), None] {
@@ -158,26 +158,26 @@ fn restore_does_not_downgrade_stopped_members_after_an_unfinished_upgrade() {
     assert_eq!(reasons(&world.plan()), []);
     // If no restore stopped the members, there is nothing to abandon.
     (world.journal().run, world.intent.restore) = (None, snapshot());
-    let reason = "a restore cannot also change etcd from 3.7.3 to 3.6.16";
+    let reason = "a restore cannot also change etcd from 3.7.3 to 3.6.18";
     assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
 }
 
 #[test]
 fn restore_can_change_the_minor_version_if_the_cluster_has_lost_all_data() {
-    let mut world = world("3.5.35", "3.7.3");
+    let mut world = world("3.5.37", "3.7.3");
     restore_after_losing(&mut world, &[0, 1, 2]);
     want(&mut world, "3.7.3");
     (world.members, world.intent.restore) = (Members::Failed("connection refused".into()), snapshot_of(7));
-    warns_of(&world.plan(), "the restored cluster will run etcd 3.7.3, not 3.5.35");
+    warns_of(&world.plan(), "the restored cluster will run etcd 3.7.3, not 3.5.37");
     // A member that is down may still have its data.
     let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
-    assert_eq!(recorded.as_deref(), Some("3.5.35"));
-    want(&mut world, "3.6.16");
+    assert_eq!(recorded.as_deref(), Some("3.5.37"));
+    want(&mut world, "3.6.18");
     world.intent.restore = snapshot_of(6);
     assert_eq!(reasons(&world.plan()), []);
     // Resuming without `--restore` checks the first snapshot again.
     world.intent.restore = None;
-    let reason = "the snapshot has the data format of etcd 3.7, which is too new for 3.6.16";
+    let reason = "the snapshot has the data format of etcd 3.7, which is too new for 3.6.18";
     assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
 }
 
@@ -191,7 +191,7 @@ fn restore_cannot_change_the_minor_version_while_a_member_responds() {
 
 #[test]
 fn a_restore_stays_approved_after_the_last_member_stops() {
-    let mut world = world("3.6.15", "3.6.16");
+    let mut world = world("3.6.15", "3.6.18");
     restore_after_losing(&mut world, &[1, 2]);
     let approved = begin(&mut world);
     world.members = Members::Failed("connection refused".into());
@@ -200,7 +200,7 @@ fn a_restore_stays_approved_after_the_last_member_stops() {
 
 #[test]
 fn restore_to_a_newer_version_resumes_after_the_pods_that_showed_data_loss_are_gone() {
-    for (old, other) in [("3.6.16", "3.6.16"), ("3.4.35", "3.5.35")] {
+    for (old, other) in [("3.6.18", "3.6.18"), ("3.4.35", "3.5.37")] {
         let mut world = adopted(old, "3.7.3");
         (0..3).for_each(|ordinal| dies(&mut world, ordinal, "invalid database"));
         world.members = Members::Failed("connection refused".into());
@@ -223,7 +223,7 @@ fn restore_to_a_newer_version_resumes_after_the_pods_that_showed_data_loss_are_g
 #[test]
 fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let abandoned = |old: &str, wanted: &str| {
-        let mut world = adopted("3.5.35", wanted);
+        let mut world = adopted("3.5.37", wanted);
         unfinished_from(&mut world, "3.4.35");
         let source = RestoreSource::Snapshot {
             sha256: "5a".into(),
@@ -241,10 +241,10 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     };
     assert_eq!(reasons(&abandoned("3.4.35", "3.4.35")), []);
     // The restore began during an upgrade, so either version may be the one that starts.
-    assert_eq!(reasons(&abandoned("3.5.35", "3.4.35")), []);
-    assert_eq!(reasons(&abandoned("3.5.35", "3.5.35")), []);
-    let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
-    let plan = abandoned("3.4.35", "3.5.35");
+    assert_eq!(reasons(&abandoned("3.5.37", "3.4.35")), []);
+    assert_eq!(reasons(&abandoned("3.5.37", "3.5.37")), []);
+    let reason = "etcd cannot change from 3.4.35 to 3.5.37 while no member is running";
+    let plan = abandoned("3.4.35", "3.5.37");
     assert_eq!(reasons(&plan), [("plan::upgrade", reason)]);
     let help = plan.blocked[0].help_message().text();
     assert!(help.contains("apply with `--abandon`"), "{help}");
@@ -253,10 +253,10 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
 #[test]
 fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
     for (runs, wanted, is_blocked) in [
-        ("3.5.35", "3.4.35", true),
-        ("3.7.3", "3.6.16", true),
-        ("3.5.35", "3.6.16", true),
-        ("3.6.15", "3.6.16", false),
+        ("3.5.37", "3.4.35", true),
+        ("3.7.3", "3.6.18", true),
+        ("3.5.37", "3.6.18", true),
+        ("3.6.15", "3.6.18", false),
     ] {
         let mut world = adopted(runs, wanted);
         let journal = world.journal();

@@ -62,9 +62,9 @@ table! { plans, compare_plan,
     edit_with_rollback: Live(edited(LOG_LEVEL)),
     upgrade_with_rollback: Live(edited("[cluster]\nversion = '3.7.3'\n")),
     edit_with_warnings: Live(edited(RISKY)),
-    upgrade_two_minors: Live(upgrading::world("3.5.35", "3.7.3")),
-    downgrade: Live(upgrading::world("3.7.3", "3.6.16")),
-    upgrade_adopted: Live(upgrading::adopted("3.5.35", "3.6.16")),
+    upgrade_two_minors: Live(upgrading::world("3.5.37", "3.7.3")),
+    downgrade: Live(upgrading::world("3.7.3", "3.6.18")),
+    upgrade_adopted: Live(upgrading::adopted("3.5.37", "3.6.18")),
     restart: Live(asking(World::bootstrapped(), |intent| intent.restart = true)),
     replace: Live(asking(World::bootstrapped(), replacement("orders-1"))),
     maintain: Live(asking(out_of_space(), |intent| intent.maintain = true)),
@@ -111,7 +111,7 @@ table! { plans, compare_plan,
     blocked_restore: Live(asking(World::bootstrapped(), |intent| intent.restore = Some(Restore::Previous))),
     blocked_restore_in_memory: Live(asking(in_pods::bootstrapped(), |intent| intent.restore = snapshot())),
     blocked_requests: Live(asking(World::bootstrapped(), ask_for_the_impossible)),
-    blocked_upgrade: Live(adopting_as("3.6.16")),
+    blocked_upgrade: Live(adopting_as("3.6.18")),
     blocked_gap: Live(with(edited(LARGER), |world| drop(world.listed().remove(1)))),
     blocked_other_cluster: Live(with(edited(""), |world| world.etcd_state().membership.cluster_id = Id(0xd2))),
     blocked_version_skew: Live(with(World::of(5, ""), |world| upgrading::run(world, "orders-1", "3.7.3"))),
@@ -228,7 +228,7 @@ fn destroying_data() -> World {
 }
 
 fn adopting_as(version: &str) -> World {
-    with(theirs(), |world| world.desired = stack(&INHERITED.replace("3.5.35", version)))
+    with(theirs(), |world| world.desired = stack(&INHERITED.replace("3.5.37", version)))
 }
 
 fn replacement(member: &str) -> impl FnOnce(&mut Intent) {

@@ -458,7 +458,7 @@ pub fn etcd_state(desired: &Desired, voters: usize) -> EtcdState {
         member_id: member.id,
         leader: members[0].id,
         role: member.role,
-        version: "3.6.16".into(),
+        version: "3.6.18".into(),
         storage_version: String::new(),
         downgrade: None,
         db_size: 4096,
@@ -502,7 +502,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
             .iter()
             .map(|object| (object.key.clone(), Some(uid(&object.key))))
             .collect(),
-        version: Some("3.6.16".into()),
+        version: Some("3.6.18".into()),
         place: Some(desired.names.data_place()),
         ..Journal::default()
     }

@@ -257,8 +257,8 @@ fn lagging_voter_can_be_replaced_but_blocks_replacing_another() {
 fn mixed_minor_versions_block_a_scale_down() {
     let mut world = World::of(5, THREE);
     world.status("orders-1").version = "3.7.3".into();
-    let reason = "the members run different minor versions of etcd: orders-0 3.6.16, orders-1 3.7.3, \
-                  orders-2 3.6.16, orders-3 3.6.16, orders-4 3.6.16";
+    let reason = "the members run different minor versions of etcd: orders-0 3.6.18, orders-1 3.7.3, \
+                  orders-2 3.6.18, orders-3 3.6.18, orders-4 3.6.18";
     assert_eq!(reasons(&world.plan()), [("plan::version_skew", reason)]);
 }
 

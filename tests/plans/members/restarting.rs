@@ -460,7 +460,7 @@ fn patch_downgrade_is_a_rolling_restart_with_a_warning() {
     let plan = World::wanting("[cluster]\nversion = \"3.6.15\"\n").plan();
     assert_eq!(
         (plan.restarts().len(), plan.warning_texts()),
-        (3, vec!["etcd will be downgraded from 3.6.16 to 3.6.15".to_owned()])
+        (3, vec!["etcd will be downgraded from 3.6.18 to 3.6.15".to_owned()])
     );
 }
 
@@ -468,7 +468,7 @@ fn patch_downgrade_is_a_rolling_restart_with_a_warning() {
 fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
     let digest = format!("digest = \"sha256:{}\"", "0".repeat(64));
     let reason = |what: &str| {
-        format!("the members run etcd 3.6.16, but {what} does not say which version is in the new image")
+        format!("the members run etcd 3.6.18, but {what} does not say which version is in the new image")
     };
     let untold = |image: &str| World::wanting(&format!("[image]\n{image}\n"));
     for (image, what) in [
@@ -479,7 +479,7 @@ fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
         let plan = untold(image).plan();
         assert_eq!(reasons(&plan), [("plan::unknown_version", reason(what).as_str())], "{image}");
         // Whoever says which it is has said it.
-        let plan = World::wanting(&format!("[cluster]\nversion = \"3.6.16\"\n[image]\n{image}\n")).plan();
+        let plan = World::wanting(&format!("[cluster]\nversion = \"3.6.18\"\n[image]\n{image}\n")).plan();
         assert_eq!((reasons(&plan), plan.restarts().len()), (vec![], 3), "{image}");
         let other = World::wanting(&format!("[cluster]\nversion = \"3.7.3\"\n[image]\n{image}\n")).plan();
         assert!(
@@ -504,9 +504,9 @@ fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
 #[test]
 fn version_reported_by_members_overrides_the_image_tag() {
     for (live, wanted, codes_of_it) in [
-        ("registry.example.com:5000/etcd:v3.5.21-debian-12-r3", "3.6.16", &["plan::upgrade"][..]),
-        ("registry.example.com:5000/etcd:latest", "3.6.16", &["plan::upgrade"]),
-        ("registry.example.com:5000/etcd:latest", "3.5.35", &[]),
+        ("registry.example.com:5000/etcd:v3.5.21-debian-12-r3", "3.6.18", &["plan::upgrade"][..]),
+        ("registry.example.com:5000/etcd:latest", "3.6.18", &["plan::upgrade"]),
+        ("registry.example.com:5000/etcd:latest", "3.5.37", &[]),
     ] {
         let mut world = World::wanting(&format!("[cluster]\nversion = \"{wanted}\"\n"));
         world.stateful_set()["spec"]["template"]["spec"]["containers"][0]["image"] = live.into();
@@ -519,7 +519,7 @@ fn version_reported_by_members_overrides_the_image_tag() {
             .stack
             .version
             .to_string();
-        assert_eq!(named, if live.ends_with("latest") { "3.6.16" } else { "3.5.21" });
+        assert_eq!(named, if live.ends_with("latest") { "3.6.18" } else { "3.5.21" });
     }
 }
 

@@ -28,7 +28,7 @@ mod helm;
 mod options;
 pub mod previous_owners;
 
-pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
+pub const INHERITED: &str = "[cluster]\nversion = \"3.5.37\"\n[inherited]\npeer_service = \"orders\"\n\
                          client_service = \"orders-client\"\nclaim = \"datadir\"\n\
                          data_dir = \"default.etcd\"\nlabels = { app = \"etcd\" }\n";
 
@@ -124,7 +124,7 @@ fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     assert_eq!((service.verb, &service.after["spec"]["selector"]), (Verb::Adopt, &json!({ "app": "etcd" })));
     let restarts = plan.steps.iter().flat_map(|step| &step.actions);
     assert_eq!(restarts.filter(|action| matches!(action, Action::Restart { .. })).count(), 3);
-    let one_way = "etcd will be upgraded from 3.4.23 to 3.5.35. Once every member runs 3.5, the data can no \
+    let one_way = "etcd will be upgraded from 3.4.23 to 3.5.37. Once every member runs 3.5, the data can no \
                    longer be used with 3.4";
     assert!(plan.warning_texts().iter().any(|one| one == one_way), "{:?}", plan.warnings);
 }
@@ -258,9 +258,9 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
 
 #[test]
 fn adoption_cannot_skip_a_minor_etcd_version() {
-    for (wanted, code) in [("3.5.35", None), ("3.6.16", Some("plan::upgrade"))] {
+    for (wanted, code) in [("3.5.37", None), ("3.6.18", Some("plan::upgrade"))] {
         let mut world = theirs();
-        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.37", wanted)), &world.live);
         assert_eq!(codes(&world.plan()).first().copied(), code, "{wanted}");
     }
 }
@@ -430,20 +430,20 @@ fn adoption_is_blocked_if_it_would_change_the_client_service_port() {
 #[test]
 fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
     for (runs, wanted, first) in [
-        ("3.5.35", "3.6.16", "check that no member is wrongly marked as removed"),
-        ("3.6.16", "3.7.3", "switch the data format to 3.5 and back"),
+        ("3.5.37", "3.6.18", "check that no member is wrongly marked as removed"),
+        ("3.6.18", "3.7.3", "switch the data format to 3.5 and back"),
     ] {
         let mut world = theirs();
         etcd(&mut world)["image"] = json!(format!("k8s.gcr.io/etcd-amd64:{runs}"));
         for member in ["orders-0", "orders-1", "orders-2"] {
             crate::members::upgrading::run(&mut world, member, runs);
         }
-        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.37", wanted)), &world.live);
         let plan = world.unblocked_plan();
         let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
         // The pods are still those of the chart.
         let names_their_data_dir = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
-        assert_eq!(plan.warning_texts().iter().any(names_their_data_dir), wanted == "3.6.16");
+        assert_eq!(plan.warning_texts().iter().any(names_their_data_dir), wanted == "3.6.18");
     }
 }

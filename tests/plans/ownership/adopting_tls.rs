@@ -139,7 +139,7 @@ fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
         member.peer_urls.push(member.peer_urls[0].replace("https:", "http:"));
     }
     for member in ["orders-1", "orders-2"] {
-        crate::members::upgrading::run(&mut world, member, "3.5.35");
+        crate::members::upgrading::run(&mut world, member, "3.5.37");
     }
     (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
     world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));

@@ -47,5 +47,5 @@ fn deleted_stateful_set_gets_the_stack_file_value_for_a_tolerated_field() {
         panic!("{:?}", plan.steps)
     };
     let etcd = etcd_container(&object.body, "/spec/template/spec/containers").expect("a container");
-    assert_eq!(etcd["image"], "registry.k8s.io/etcd:v3.6.16");
+    assert_eq!(etcd["image"], "registry.k8s.io/etcd:v3.6.18");
 }

@@ -49,7 +49,7 @@ pub const TABLES: [Table; 5] = [
         rows: &[
             INCUBATOR_ETCD,
             &[
-                ("image.tag", "'image':'registry.example/etcd:v3.5.35'"),
+                ("image.tag", "'image':'registry.example/etcd:v3.5.37'"),
                 ("memoryMode", "memoryMode: has no effect while `persistentVolume.enabled` is true"),
                 ("extraEnv", "--quota-backend-bytes=3221225472"),
                 ("extraEnv", "--max-txn-ops=1024"),
@@ -74,7 +74,7 @@ pub const TABLES: [Table; 5] = [
             ("namespace", "'namespace':'legacy'"),
             ("servicename", "'name':'registry'"),
             ("replicas", "'replicas':5"),
-            ("image", "'image':'registry.example/etcd:v3.5.35'"),
+            ("image", "'image':'registry.example/etcd:v3.5.37'"),
             ("affinity_key", "'nodeSelector':{'node_type':'etcd'}"),
             ("affinity_selector", "'nodeSelector':{'node_type':'etcd'}"),
             ("storage.datasize", "'requests':{'storage':'50Gi'}"),

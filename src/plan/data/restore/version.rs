@@ -130,7 +130,7 @@ pub(super) fn check_restore_version(context: PlanContext<'_>) -> Option<Blocked>
             format!("etcd {current} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
-                Version::newest("3.5")?
+                Version::newest_of_minor(5)?
             ),
         )
     } else if current.minor == wanted.minor {

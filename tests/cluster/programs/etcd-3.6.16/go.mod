@@ -1,4 +1,4 @@
-// etcd 3.6.16: the server of a test image, and the two command line tools beside it.
+// etcd 3.6.16, which stacks of earlier releases run: the server, and the two command line tools beside it.
 module etcdctl-stack.test/etcd
 
 go 1.27.0

@@ -87,7 +87,7 @@ fn inherited_wal_directory_cannot_change_and_is_dropped_by_a_restore() {
     );
 
     let mut adopted = World::applied(&file);
-    adopted.etcd_state().statuses.values_mut().flatten().for_each(|status| status.version = "3.5.35".into());
+    adopted.etcd_state().statuses.values_mut().flatten().for_each(|status| status.version = "3.5.37".into());
     adopted.intent.restore = crate::harness::records::snapshot();
     assert!(!steps(&adopted).contains("/var/lib/etcd/log"));
     (adopted.intent.restore, adopted.journal().place) = (None, None);
