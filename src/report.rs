@@ -177,7 +177,7 @@ pub fn command(end: Option<Ending>) -> &'static str {
 pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
-    let version = had.map(|had| format!(", etcd {had} -> {}", plan.version)).unwrap_or_default();
+    let version = had.map_or_default(|had| format!(", etcd {had} -> {}", plan.version));
     let numbers = format_counts(plan, plan.steps.len() + usize::from(made_namespace));
     format!(
         "{first}{numbers}{version}{}",

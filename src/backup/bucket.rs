@@ -158,7 +158,7 @@ impl Bucket {
         if let Some(backup) = of {
             stored::require_safe_for_credentials(backup, &environment)?;
         }
-        let encoding = of.map(Backup::encoding).unwrap_or_default();
+        let encoding = of.map_or_default(Backup::encoding);
         Ok(Bucket::with(address, environment.into_iter().chain(from_stack), ca)?.with_encoding(encoding))
     }
 

@@ -209,14 +209,16 @@ impl BackupSource<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::world::rules::restorer::OLDER_IMAGE;
 
     #[test]
     fn older_image_is_recognized_by_the_pods_progress_and_not_by_its_words() {
         let error = |task, stage| unable_pod_error(task, &stage, OLDER_IMAGE.to_owned());
-        assert!(matches!(error(Task::Ask, Progress::OlderImage), Error::OlderImage));
-        assert!(matches!(error(Task::Ask, Progress::NeedsHelp(OLDER_IMAGE.to_owned())), Error::NeedsHelp(_)));
-        assert!(matches!(error(Task::Store, Progress::OlderImage), Error::NeedsHelp(_)));
+        assert_matches!(error(Task::Ask, Progress::OlderImage), Error::OlderImage);
+        assert_matches!(error(Task::Ask, Progress::NeedsHelp(OLDER_IMAGE.to_owned())), Error::NeedsHelp(_));
+        assert_matches!(error(Task::Store, Progress::OlderImage), Error::NeedsHelp(_));
     }
 }

@@ -211,7 +211,7 @@ async fn read_old_keys(
         }
         _ => Ok(None),
     };
-    let remark = |said: Option<Message>| said.map(|said| message!("; {said}", said)).unwrap_or_default();
+    let remark = |said: Option<Message>| said.map_or_default(|said| message!("; {said}", said));
     let (location, sha256, source) = match (&asked.origin, sources.member) {
         (Origin::Revision(revision), Some(member))
             if member.check_revision(*revision).await? == Reach::Readable =>
@@ -285,7 +285,7 @@ async fn find_revision_in_change_log(
     }
     match member.for_each_change(&Key(vec![0]), (revision, revision), |_| {}).await {
         Err(Ended::Compacted(oldest)) => {
-            let help = error.help().map(|help| message!(": {help}", help)).unwrap_or_default();
+            let help = error.help().map_or_default(|help| message!(": {help}", help));
             Err(NotCompared::Compacted {
                 oldest,
                 log: stack

@@ -328,7 +328,7 @@ pub fn bucket_ca_path() -> PathBuf {
 impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
         let Stack { namespace, name, backup, .. } = stack;
-        let encoding = backup.as_ref().map(Backup::encoding).unwrap_or_default();
+        let encoding = backup.as_ref().map_or_default(Backup::encoding);
         Store {
             namespace,
             stack: name,
@@ -468,13 +468,15 @@ impl<'a> Store<'a> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
     fn stored_snapshot_location_is_serialized_as_path_for_compatibility() {
         let json = r#"{"path":"s3://backups/a.db","revision":7,"sha256":"5a","bytes":9,"proven_at":null}"#;
         let stored: Stored = serde_json::from_str(json).unwrap();
-        assert!(matches!(stored.location, Location::Bucket(_)));
+        assert_matches!(stored.location, Location::Bucket(_));
         assert_eq!(serde_json::to_string(&stored).unwrap(), json);
     }
 }

@@ -146,8 +146,7 @@ impl Approving<'_> {
         let plan = &planned.plan;
         let (what, help) = match why {
             NotApproved::OtherCluster { approved, found } => {
-                let context =
-                    self.saved.map(|stored| stored.plan.target.context.as_str()).unwrap_or_default();
+                let context = self.saved.map_or_default(|stored| stored.plan.target.context.as_str());
                 let here = &plan.target.context;
                 let what = format!(
                     "the plan was made for another cluster: {approved}, in context `{context}`. The \
@@ -230,14 +229,14 @@ impl Approving<'_> {
         output: &Output,
     ) -> Exit {
         let short = |digest: &str| crate::plan::Digest(digest.to_owned()).short();
-        let now = plan.digest.as_ref().map(|digest| digest.short()).unwrap_or_default();
+        let now = plan.digest.as_ref().map_or_default(|digest| digest.short());
         let approved = match self.saved {
             Some(stored) => Approved::Plan(&stored.plan),
             None => Approved::Digest(expected_digest),
         };
         let style = output.progress;
         let repaired = observed.live.journal.found().and_then(describe_recent_repairs);
-        let repaired = repaired.map(|repaired| format!("; {repaired}")).unwrap_or_default();
+        let repaired = repaired.map_or_default(|repaired| format!("; {repaired}"));
         let what = format!(
             "the plan has changed: you approved {}, but it is now {now}{repaired}",
             short(expected_digest)

@@ -477,7 +477,7 @@ impl<'a, W: World> Run<'a, W> {
         }
         Outcome::BrokenOff {
             number,
-            title: step.map(|step| step.title.clone()).unwrap_or_default(),
+            title: step.map_or_default(|step| step.title.clone()),
             acted,
             not_acted,
             waiting_for: self.said.clone(),

@@ -223,7 +223,7 @@ impl<'a> PendingApply<'a> {
             Some(approval) => approval
                 .require_plan_covered(plan, &observed.live, &self.intent)
                 .map_err(NotReady::NotApproved)?,
-            None => plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default(),
+            None => plan.digest.as_ref().map_or_default(|digest| digest.0.clone()),
         };
         if plan.is_applicable() { Ok(digest) } else { Err(NotReady::Blocked) }
     }

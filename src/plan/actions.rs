@@ -219,7 +219,7 @@ pub fn pvc_without_spec(inputs: &Inputs<'_>, ordinal: usize) -> Object {
 /// fields, and the user has only approved the losses that the plan showed.
 pub fn no_new_foreign_fields(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
     let live = inputs.live.object(key);
-    let these = live.map(|live| takeover::others(&live.body)).unwrap_or_default();
+    let these = live.map_or_default(|live| takeover::others(&live.body));
     Precondition::SetByThese { key: key.clone(), these }
 }
 
@@ -230,10 +230,10 @@ pub fn uid(inputs: &Inputs<'_>, key: &ObjectKey) -> String {
 
 pub fn pvc_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
     let pvc = inputs.roster.at(ordinal).and_then(|member| member.pvc);
-    pvc.map(|pvc| pvc.uid.clone()).unwrap_or_default()
+    pvc.map_or_default(|pvc| pvc.uid.clone())
 }
 
 pub fn pod_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
     let pod = inputs.roster.at(ordinal).and_then(|member| member.pod);
-    pod.map(|pod| pod.uid.clone()).unwrap_or_default()
+    pod.map_or_default(|pod| pod.uid.clone())
 }

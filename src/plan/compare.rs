@@ -255,8 +255,7 @@ impl Comparison {
     ) {
         let PlanContext { desired, observed, .. } = context;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
-        let mut unchangeable =
-            found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
+        let mut unchangeable = found.map_or_default(|found| immutable::immutable_differences(object, found));
         if let Some(blocked) = immutable::block_refused_change(&object.key, &unchangeable) {
             return self.blocked.push(blocked);
         }

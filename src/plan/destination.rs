@@ -176,7 +176,7 @@ impl Destination {
             Lifetime::Temporary => ", a temporary folder",
             Lifetime::CiRunner => ", which is deleted together with this CI runner",
         };
-        let bucket = stack.backup.as_ref().map(|backup| backup.bucket.to_string()).unwrap_or_default();
+        let bucket = stack.backup.as_ref().map_or_default(|backup| backup.bucket.to_string());
         let local = if stack.may_keep_plain_snapshot(route) { "a local" } else { "an encrypted local" };
         Some(match (route, dir) {
             (Route::ByPod(Fallback::KeepLocal) | Route::ThroughHere(Fallback::KeepLocal), Some(dir)) => {

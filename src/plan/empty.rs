@@ -53,6 +53,6 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
 fn guard_record(desired: &Desired, observed: &Observed) -> GuardRecord {
     let stack = &desired.stack;
     let journal = stack.guard.as_ref().and(observed.live.journal.found());
-    let recorded = journal.map(|journal| journal.guard.clone()).unwrap_or_default();
+    let recorded = journal.map_or_default(|journal| journal.guard.clone());
     GuardRecord { size: stack.sizes().map(|_| stack.members), ..recorded }
 }

@@ -39,7 +39,7 @@ pub(super) const KEEP_SIZE: &str = "`storage.size`, because a volume can never s
 pub(crate) fn read_record(desired: &Desired, live: &Live) -> TemplateRecord {
     let text =
         live.object(&desired.names.peer_service()).and_then(|service| service.annotation(TEMPLATE_RECORD));
-    text.map(TemplateRecord::parse).unwrap_or_default()
+    text.map_or_default(TemplateRecord::parse)
 }
 
 /// Hashes the settings of a stack file.

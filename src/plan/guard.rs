@@ -118,7 +118,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     }
     let needed_repairs = proofs::needed_repairs(context, waits);
     let concerns = proofs::find_concerns(context);
-    let mut begun = journal.unfinished().map(|run| run.resolved_intent.repairs.clone()).unwrap_or_default();
+    let mut begun = journal.unfinished().map_or_default(|run| run.resolved_intent.repairs.clone());
     waits.forget_cleared_faults(context, &needed_repairs, &concerns);
     decision.needed =
         needed_repairs.iter().map(|needed| needed.repair).chain(begun.keys().copied()).collect();

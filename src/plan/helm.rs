@@ -255,8 +255,7 @@ pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) 
     let keys = || missing_keys::warning(desired, &observed.live, &ResolvedIntent::default());
     let restore_advice = served::restore_status_warning(desired, observed)
         .or_else(|| Some(keys()?.message))
-        .map(|text| message!(": {text}", text))
-        .unwrap_or_default();
+        .map_or_default(|text| message!(": {text}", text));
     message!(
         "this plan may discard writes, and a Helm release never rolls data back. You have to choose which \
          data to keep{restore_advice}. To accept the loss of those writes, run {apply}. Then upgrade again",

@@ -288,9 +288,7 @@ fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Opti
         context,
         Intent { restore: Some(Restore::Survivors), ..Intent::default() },
     );
-    let lost = restore::describe_writes_only_in_wal(roster)
-        .map(|lost| message!(". {lost}", lost))
-        .unwrap_or_default();
+    let lost = restore::describe_writes_only_in_wal(roster).map_or_default(|lost| message!(". {lost}", lost));
     Some(choices::advise_with_backup_choices(
         context,
         planned,

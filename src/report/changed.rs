@@ -65,7 +65,7 @@ pub fn recent_changes(
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();
-        let who = by.map(|by| format!(", by {}", by.manager)).unwrap_or_default();
+        let who = by.map_or_default(|by| format!(", by {}", by.manager));
         let text = format!("`{}` of {}{who}", field.path, Named::from(&field.object));
         changes.push(Changed { at: by.and_then(|by| by.time.as_ref()?.parse().ok()), text });
     }
@@ -114,7 +114,7 @@ pub fn recent_changes(
 pub fn describe_policy_change(policy: &Value, selected_pods: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
-    let by = last.as_ref().map(|owner| format!(", by {}", owner.manager)).unwrap_or_default();
+    let by = last.as_ref().map_or_default(|owner| format!(", by {}", owner.manager));
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {
         at: last.and_then(|owner| owner.time?.parse().ok()),

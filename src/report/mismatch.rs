@@ -35,9 +35,7 @@ impl Approved<'_> {
     /// Returns the parts of the digest that differ in the current plan.
     pub fn parts(&self, now: &Plan) -> Vec<Part> {
         match self {
-            Approved::Digest(digest) => {
-                now.digest.as_ref().map(|now| now.differs(digest)).unwrap_or_default()
-            }
+            Approved::Digest(digest) => now.digest.as_ref().map_or_default(|now| now.differs(digest)),
             Approved::Plan(approved) => Digest::of(&now.basis).differs(&Digest::of(&approved.basis).0),
         }
     }
@@ -193,7 +191,7 @@ fn diff_foreign_fields(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let values = |plan: &Plan| {
         let mut all = ValuesByName::new();
         for field in &plan.foreign {
-            let value = field.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
+            let value = field.value.as_ref().map_or_default(|value| format!("{value}, "));
             let text = all.entry(format!("{} {}", field.key, field.field)).or_default();
             let separator = if text.is_empty() { "" } else { "; " };
             text.push_str(&format!("{separator}{value}set by {}", field.manager));

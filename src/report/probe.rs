@@ -148,9 +148,7 @@ pub fn reason_to_skip_probe(
 
 /// Returns a sentence to append to an error, which suggests another probe to run. Empty if no usable probe is known.
 pub fn suggest_other_probe(desired: &Desired) -> Message {
-    probes::command(desired)
-        .map(|command| message!(". This probe can run: {command}", command))
-        .unwrap_or_default()
+    probes::command(desired).map_or_default(|command| message!(". This probe can run: {command}", command))
 }
 
 /// Explains why the probe's pod must not mount its Secret. Returns `None` if mounting the Secret is allowed.

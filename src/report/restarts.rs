@@ -79,6 +79,6 @@ fn names(group: &[Restart<'_>]) -> String {
 fn describe_last_exit(group: &[Restart<'_>]) -> Option<String> {
     let Restart { exit, exited_at, .. } = group.iter().max_by_key(|restart| restart.exited_at)?;
     let event = exit.failed_probe.as_ref().and_then(|probe| probe.message.as_ref());
-    let event = event.map(|message| format!(". Event: {message}")).unwrap_or_default();
+    let event = event.map_or_default(|message| format!(". Event: {message}"));
     Some(format!("At {}, {}{event}", exited_at.strftime("%H:%M:%S UTC"), exit.describe_reason()))
 }

@@ -280,7 +280,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         .partition(|failure| failure.is_confirmed);
     let healthy_voters = healthy.len();
     let can_lose = voters.map(|voters| peer_connections::can_lose(&healthy, voters, &connection_failures));
-    let alarms = etcd_state.map(|etcd_state| etcd_state.alarms.clone()).unwrap_or_default();
+    let alarms = etcd_state.map_or_default(|etcd_state| etcd_state.alarms.clone());
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);

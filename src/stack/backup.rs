@@ -124,7 +124,7 @@ impl Backup {
             location: self.bucket.to_string(),
             server: server.map(|(_, value)| value.to_owned()).collect(),
             schedule: self.schedule.as_ref().map(|schedule| schedule.at.clone()),
-            policy: self.schedule.as_ref().map(ScheduledBackup::retention).unwrap_or_default(),
+            policy: self.schedule.as_ref().map_or_default(ScheduledBackup::retention),
         }
     }
 

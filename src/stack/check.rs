@@ -58,10 +58,8 @@ pub(super) fn check(file: RawStackFile, f: &mut Finder) -> Stack {
     let origin = if file.inherited.is_some() { Origin::Adopted } else { Origin::Bootstrapped };
     basics::check_stack_section(&names, origin, f);
     let name = names.name.unwrap_or_default();
-    let inherited = file
-        .inherited
-        .map(|section| inherited::validate_inherited_section(f, &name, section))
-        .unwrap_or_default();
+    let inherited =
+        file.inherited.map_or_default(|section| inherited::validate_inherited_section(f, &name, section));
     let cluster = file.cluster.unwrap_or_default();
     let image::ResolvedImage { version, version_pinned, image } =
         image::resolve_image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);

@@ -98,10 +98,7 @@ impl Draft {
                 Some(((table, position), name, error))
             });
             let Some((row, name, error)) = droppable else {
-                return Err(errors()
-                    .next()
-                    .map(|error| self.describe_error_with_source(error))
-                    .unwrap_or_default());
+                return Err(errors().next().map_or_default(|error| self.describe_error_with_source(error)));
             };
             self.drop_invalid(row, &error.key, &name, &describe_error(error));
         }
@@ -111,7 +108,7 @@ impl Draft {
     fn describe_error_with_source(&self, error: &Finding) -> String {
         let row = self.find_row(&error.key).map(|(table, position)| &self.tables[table].1[position]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
-        from.map(|from| format!("{from}: ")).unwrap_or_default() + &describe_error(error)
+        from.map_or_default(|from| format!("{from}: ")) + &describe_error(error)
     }
 
     /// Finds the first row that sets `key`, or a parent or child of `key`. Returns the table index and the row index.

@@ -140,14 +140,14 @@ impl Diagnostic for Finding {
     fn help<'a>(&'a self) -> Option<Box<dyn Display + 'a>> {
         // A terminal also shows the lines above and below.
         if self.can_show_source() && self.file.is_masked_around(&self.span, 1) {
-            let help = self.shown_help().map(|help| format!("{help}\n")).unwrap_or_default();
+            let help = self.shown_help().map_or_default(|help| format!("{help}\n"));
             return Some(Box::new(format!("{help}{MASK_NOTE}")));
         }
         if self.can_show_source() || !self.has_position() {
             return self.shown_help().map(|help| Box::new(help) as _);
         }
         let Position { line, column, .. } = self.file.position(self.span.start);
-        let help = self.shown_help().map(|help| format!("\n{help}")).unwrap_or_default();
+        let help = self.shown_help().map_or_default(|help| format!("\n{help}"));
         Some(Box::new(format!(
             "see {}:{line}:{column}: {}{help}",
             self.file.shown_name(),

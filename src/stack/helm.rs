@@ -152,7 +152,7 @@ impl Release {
     }
 
     fn defaults(&self) -> BTreeMap<String, Value> {
-        self.settings.as_ref().map(|settings| settings.defaults.clone()).unwrap_or_default()
+        self.settings.as_ref().map_or_default(|settings| settings.defaults.clone())
     }
 
     /// Describes each allowance that also approves later upgrades.

@@ -45,8 +45,8 @@ pub struct Path(Vec<Segment>);
 
 /// Formats a field manager and the time of its last write: `kubectl (subresource scale), 2026-11-20T18:25:21Z`.
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
-    let subresource = subresource.map(|name| format!(" (subresource {name})")).unwrap_or_default();
-    let time = time.map(|time| format!(", {time}")).unwrap_or_default();
+    let subresource = subresource.map_or_default(|name| format!(" (subresource {name})"));
+    let time = time.map_or_default(|time| format!(", {time}"));
     format!("{manager}{subresource}{time}")
 }
 

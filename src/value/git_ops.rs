@@ -102,7 +102,7 @@ impl GitOpsResource {
 impl fmt::Display for GitOpsResource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(name) = &self.name else { return f.write_str("an Argo CD application") };
-        let namespace = self.namespace.as_ref().map(|namespace| format!("{namespace}/")).unwrap_or_default();
+        let namespace = self.namespace.as_ref().map_or_default(|namespace| format!("{namespace}/"));
         let what = match self.applier {
             Applier::Application => "Argo CD application",
             Applier::Kustomization => "Flux Kustomization",

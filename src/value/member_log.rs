@@ -95,7 +95,7 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     // Problems logged before etcd became ready have been resolved.
     let became_ready = lines.iter().rposition(|line| line.text == "ready to serve client requests");
     lines.drain(..became_ready.unwrap_or(0));
-    let end = lines.last().map(|last| last.at).unwrap_or_default();
+    let end = lines.last().map_or_default(|last| last.at);
     lines.retain(|line| end.duration_since(line.at) <= MAX_LINE_AGE);
     lines
 }

@@ -203,7 +203,7 @@ pub fn flag_of_variable(name: &str) -> Option<String> {
 }
 
 fn minors_with_flag(name: &str) -> Vec<u16> {
-    flag_table().find(|row| row.0 == name).map(|row| row.1).unwrap_or_default()
+    flag_table().find(|row| row.0 == name).map_or_default(|row| row.1)
 }
 
 fn flag_table() -> impl Iterator<Item = (&'static str, Vec<u16>)> {

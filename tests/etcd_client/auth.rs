@@ -1,6 +1,6 @@
 //! Tests authentication and the management of users and roles against a real etcd.
 
-use std::{collections::BTreeMap, path::Path, process::Command};
+use std::{assert_matches, collections::BTreeMap, path::Path, process::Command};
 
 use etcdctl_stack::{
     clients::{
@@ -112,7 +112,7 @@ async fn user_and_role_changes_are_idempotent_and_can_be_read_back() {
     // These words mean that something is missing.
     for change in [give("legacy", "reads"), give("nobody", "idle"), grant("reads", orders, Access::Read)] {
         let refused = client.change_auth(&change, None).await;
-        assert!(matches!(refused, Err(Error::Other { .. })), "{change}: {refused:?}");
+        assert_matches!(refused, Err(Error::Other { .. }), "{change}: {refused:?}");
     }
 }
 
@@ -124,7 +124,7 @@ async fn etcd_identifies_a_client_by_its_common_name_once_auth_is_enabled() {
     let operator = world.client(&etcd);
     let [app, stranger] = ["app", "stranger"].map(|name| named(&world, &etcd, name));
     eventually(async || stranger.put("payments/1", "paid").await).await;
-    assert!(matches!(operator.change_auth(&Change::Enable, None).await, Err(Error::Other { .. })));
+    assert_matches!(operator.change_auth(&Change::Enable, None).await, Err(Error::Other { .. }));
 
     let secret = Some("legacy-password");
     change(
@@ -207,7 +207,7 @@ async fn etcd_client_authenticates_with_the_root_password_without_tls() {
     let learner = with("sesame");
     assert_eq!(eventually(async || learner.status().await).await.role, Role::Learner);
     assert!(eventually(async || learner.get("a", false).await).await.is_some());
-    assert!(matches!(with("open").status().await, Err(Error::Refused(_))));
+    assert_matches!(with("open").status().await, Err(Error::Refused(_)));
 }
 
 /// A client whose certificate has this common name.

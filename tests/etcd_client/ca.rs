@@ -1,6 +1,6 @@
 //! Tests how a running member behaves when its CA is renewed with the same key.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use etcdctl_stack::{
     clients::{
@@ -72,7 +72,7 @@ async fn member_needs_a_restart_after_ca_renewal_only_when_the_old_ca_expires() 
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
     let refused = ask(&after).await.expect_err("the certificates of the member have expired");
-    assert!(matches!(refused, Error::Refused(_) | Error::Ambiguous(_)), "{refused:?}");
+    assert_matches!(refused, Error::Refused(_) | Error::Ambiguous(_));
     let said = hello(&etcd.dial(etcd.client_port), Some(&after)).await.expect("reachable");
     assert!(said.refused.is_some(), "{said:?}");
     etcd.stop();

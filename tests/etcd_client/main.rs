@@ -9,7 +9,7 @@
 //! ```
 
 use std::{
-    fs,
+    assert_matches, fs,
     io::Write,
     net::Ipv4Addr,
     path::{Path, PathBuf},
@@ -153,9 +153,9 @@ async fn etcd_client_reconnects_after_the_member_restarts() {
     let before = eventually(async || client.status().await).await;
     etcd.stop();
     let down = client.status().await.unwrap_err();
-    assert!(matches!(down, Error::Unreachable(_) | Error::Ambiguous(_)), "{down}");
+    assert_matches!(down, Error::Unreachable(_) | Error::Ambiguous(_), "{down}");
     let down = client.status().await.unwrap_err();
-    assert!(matches!(down, Error::Unreachable(_)), "{down}");
+    assert_matches!(down, Error::Unreachable(_), "{down}");
     etcd.run();
     let after = eventually(async || client.status().await).await;
     assert_eq!(after.member_id, before.member_id);
@@ -213,10 +213,10 @@ async fn an_untrusted_certificate_is_refused_with_the_reason() {
         // TLS 1.3 reports this after the handshake, as an alert or a closed
         // connection.
         let error = client.unwrap().status().await.unwrap_err();
-        assert!(matches!(error, Error::Refused(_) | Error::Ambiguous(_)), "{error:?}");
+        assert_matches!(error, Error::Refused(_) | Error::Ambiguous(_));
     }
     let garbled = Credentials { key_pem: "hello".to_owned(), ..world.credentials() };
-    assert!(matches!(Client::new(SERVER_NAME, dial(), &garbled), Err(Error::Unusable(_))));
+    assert_matches!(Client::new(SERVER_NAME, dial(), &garbled), Err(Error::Unusable(_)));
 }
 
 #[tokio::test]

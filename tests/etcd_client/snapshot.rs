@@ -1,6 +1,6 @@
 //! Tests saving snapshots from a real member, and verifies them with the matching version of `etcdutl`.
 
-use std::{fs, path::Path, process::Command, sync::Arc};
+use std::{assert_matches, fs, path::Path, process::Command, sync::Arc};
 
 use etcdctl_stack::{
     backup::snapshot::{Confirmed, Error, Place, SavedSnapshot, contents, save},
@@ -51,7 +51,7 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     assert_eq!(contents(&saved.path), Contents { format, downgrade: None, has_auth: false });
 
     let again = save(&client, Confirmed::ByQuorum, place(&dir), time).await.unwrap_err();
-    assert!(matches!(again, Error::Exists(path) if path == saved.path));
+    assert_matches!(again, Error::Exists(path) if path == saved.path);
     assert_eq!((left(&dir).len(), fs::read(&saved.path).unwrap() == file), (1, true));
     restores(&saved, revision).await;
 }
@@ -100,7 +100,7 @@ async fn snapshot_fails_and_leaves_no_file_if_the_member_dies_during_it() {
     assert_eq!(left(&dir), [""; 0]);
     // The first client may not have noticed yet that its idle connection for requests is closed.
     let down = save(&world.client(&etcd), Confirmed::ByQuorum, place(&dir), now()).await.unwrap_err();
-    assert!(matches!(down, Error::Member(etcd::Error::Unreachable(_))), "{down}");
+    assert_matches!(down, Error::Member(etcd::Error::Unreachable(_)), "{down}");
     assert_eq!(left(&dir), [""; 0]);
 }
 

@@ -1,7 +1,7 @@
 //! Tests interrupted adoptions of a running cluster that another tool created. As in some older charts, the
 //! pods have a stop hook that removes their member from the cluster.
 
-use std::rc::Rc;
+use std::{assert_matches, rc::Rc};
 
 use etcdctl_stack::{plan::Intent, value::object::Object};
 use serde_json::json;
@@ -168,6 +168,6 @@ fn half_adopted(until: &str, crash: Fault) -> (Simulator, Goal) {
     goal.reached_from(&whole).expect("adopted");
     let call = whole.history().iter().position(|call| call.starts_with(until));
     world.fault(call.expect("a call"), crash);
-    assert!(matches!(world.run(&world.plan_with(&goal.intent)), Ended::Crashed));
+    assert_matches!(world.run(&world.plan_with(&goal.intent)), Ended::Crashed);
     (world, goal)
 }

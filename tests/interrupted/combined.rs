@@ -1,6 +1,8 @@
 //! Tests how operations interact, either when one follows another that was interrupted, or when one plan
 //! contains both.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     desired::bootstrap_data_dir,
     plan::{Action, Intent, Restore},
@@ -34,7 +36,7 @@ pub fn interrupted_after(world: &Simulator, intent: &Intent, is_last: fn(&Action
     plan.steps.truncate(last + 1);
     plan.complete = false;
     let ended = world.run(&finished(&plan));
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
 }
 
 pub fn half_restored(world: &Simulator) {
@@ -262,7 +264,7 @@ fn rotating_the_peer_ca_of_an_in_memory_cluster_needs_a_second_plan() {
     let world = in_pods::bootstrapped(3);
     let plan = world.plan_with(&Intent { rotate: [Side::Peer].into(), ..Intent::default() });
     let ended = world.run(&plan);
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
     assert!(!plan.complete);
     resumes(&world);
 }

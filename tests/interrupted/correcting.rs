@@ -1,6 +1,8 @@
 //! Tests that a first `apply` that got stuck can be corrected by editing the stack file, and that a PVC with a volume
 //! is only deleted with an allowance.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{CheckOutcome, Ending, Intent, Remedy, remedy},
     report::{Outcome, Report},
@@ -54,7 +56,7 @@ fn reason_for_stopping(ended: Ended) -> String {
 #[track_caller]
 fn assert_one_apply_is_enough(world: &Simulator) {
     let ended = world.run(&world.plan());
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
     Goal { members: 3, ..Goal::default() }.is_sound(world).expect("a sound cluster");
     assert_eq!(titles(&world.plan()), Vec::<&str>::new());
 }
@@ -79,10 +81,7 @@ fn next_apply_creates_the_cluster_after_any_mistake_is_corrected() {
 fn advice_names_the_cause_while_the_stack_file_is_unchanged() {
     for (mistake, expected) in MISTAKES {
         let advice = advice(&stuck(mistake));
-        assert!(
-            matches!(&advice, Some(Remedy::ByHand { what }) if what.text().contains(expected)),
-            "{advice:?}"
-        );
+        assert_matches!(&advice, Some(Remedy::ByHand { what }) if what.text().contains(expected));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Tests `destroy` and `release`, including runs with a fault injected at each call.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
     plan::{Intent, action_hashes, resumes},
@@ -149,7 +151,7 @@ fn destroy_cleans_up_an_interrupted_bootstrap() {
     let world = Simulator::new(stack(3, ""));
     world.fault(22, Fault::CrashAfter);
     let plan = world.plan();
-    assert!(matches!(world.run(&plan), Ended::Crashed));
+    assert_matches!(world.run(&plan), Ended::Crashed);
     world.begin();
     ended(&world, &destroy(&[])).expect("destroyed");
     let kept = left(&world);
@@ -174,7 +176,7 @@ fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
             body["spec"]["persistentVolumeClaimRetentionPolicy"][when] = "Delete".into();
         });
         let ended = world.run(&plan);
-        assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. })), "{ended:?}");
+        assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. }));
         assert_eq!((world.read().pvcs.len(), world.read().pods.len()), (3, 3), "{when}");
         assert!(world.read().pvcs.values().all(|pvc| !pvc.terminating));
         let blocked = world.plan_with(&destroy(&[])).into_draft().blocked;
@@ -189,7 +191,7 @@ fn unfinished_destroy_blocks_apply_unless_it_is_abandoned() {
     world.begin();
     world.fault(3, Fault::CrashAfter);
     let plan = world.plan_with(&destroy(&[]));
-    assert!(matches!(world.run(&plan), Ended::Crashed));
+    assert_matches!(world.run(&plan), Ended::Crashed);
     // A plan from the stack file does not recreate what was deleted either.
     let codes: Vec<String> =
         world.plan().into_draft().blocked.into_iter().map(|blocked| blocked.code).collect();

@@ -1,6 +1,8 @@
 //! Tests applying a stack whose journal was deleted after a `destroy` that kept the PVCs. The cluster must
 //! restart with its data, wherever the run is interrupted.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::Intent,
     report::{Outcome, Report},
@@ -23,7 +25,7 @@ pub fn forgotten(world: Simulator) -> Simulator {
     ends(true);
     let destroy = Intent { end: Some(Ending::Destroy), ..Intent::default() };
     let ended = world.run(&world.plan_with(&destroy));
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
     ends(false);
     world.state.borrow_mut().journal = None;
     world

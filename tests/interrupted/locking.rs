@@ -1,6 +1,6 @@
 //! Tests runs that cannot reach the API server for a while, or whose lock another run takes.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use etcdctl_stack::{
     desired::{Desired, desired},
@@ -137,10 +137,7 @@ fn voters_are_checked_again_before_a_restart_that_an_outage_has_delayed() {
             state.cut.insert(1);
         }
     });
-    assert!(
-        matches!(&outcome, Outcome::Stopped { reason, .. } if reason.text().starts_with("only 2 of 3 voters")),
-        "{outcome:?}"
-    );
+    assert_matches!(&outcome, Outcome::Stopped { reason, .. } if reason.text().starts_with("only 2 of 3 voters"));
     assert_eq!(world.read().pods[&2].uid, pod);
 }
 

@@ -1,6 +1,8 @@
 //! Tests the second phase of `--restore previous`, which rebuilds the cluster from its own data to raise the revision.
 //! Clients write between the phases and between the steps, and none of those writes may be lost.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Action, Intent, Restore},
     report::{Outcome, Report},
@@ -39,7 +41,7 @@ fn completes(world: &Simulator, intent: &Intent) {
     assert_eq!(plan.blocked, []);
     world.state.borrow_mut().rules.restores = true;
     let ended = world.run(&plan);
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
     world.let_time_pass(10);
 }
 

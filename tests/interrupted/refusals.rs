@@ -1,6 +1,8 @@
 //! Tests the simulator itself. It must accept and reject the same requests as etcd, and detect lost writes
 //! and lost quorums. Otherwise the other tests could pass for unsafe runs.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     desired::{Window, window},
     engine::execute::Failure,
@@ -118,7 +120,7 @@ fn simulator_rejects_membership_changes_without_a_quorum() {
     world.hold(2);
     world.let_time_pass(10);
     assert_eq!(remove(&world, 0, 1), not_now("no leader"));
-    assert!(matches!(world.status_of(0), Some(status) if status.errors == ["etcdserver: no leader"]));
+    assert_matches!(world.status_of(0), Some(status) if status.errors == ["etcdserver: no leader"]);
     // After a restart without a quorum, it does not answer.
     world.hold(0);
     world.release(0);

@@ -1,6 +1,8 @@
 //! Tests expanding volumes, and recreating objects that were deleted or whose immutable fields must change.
 //! A fault is injected at each call. Recreating a StatefulSet must not by itself restart any member.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     desired::{Window, window, with_replicas},
     plan::{Action, Ending, Intent, Plan},
@@ -219,7 +221,7 @@ fn service_is_not_recreated_if_a_foreign_field_was_added_after_planning() {
             json!([{ "manager": "kubectl-edit", "operation": "Update", "fieldsV1": fields }]);
     });
     let ended = world.run(&plan);
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. })));
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. }));
     assert_eq!(uid(&world), before);
     // Once the plan has shown it, it is deleted.
     same_pods(&world, 3).reached_from(&world).expect("made anew");

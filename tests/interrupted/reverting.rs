@@ -1,5 +1,7 @@
 //! Tests that reverting an edit of `[storage]` leads back to a healthy cluster, and deletes no sound PVC.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, Remedy, plan},
     report::{
@@ -70,7 +72,7 @@ fn assert_one_apply_is_enough(world: &Simulator, intent: &Intent) {
     let plan = world.plan_with(intent);
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let ended = world.run(&plan);
-    assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
+    assert_matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. }));
     goal(world.desired.stack.members.into()).is_sound(world).expect("a sound cluster");
     assert_eq!(titles(&world.plan()), Vec::<&str>::new());
     assert!(world.read().pvcs.values().all(|pvc| pvc.class == "local"));

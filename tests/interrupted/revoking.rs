@@ -172,7 +172,7 @@ fn client_that_returns_after_a_killed_revocation_has_a_certificate_that_works() 
         let reverted = wanting(&killed, 3, &format!("{REMAINING}{FIRST}{SECOND}"));
         goal(3).reached_from(&reverted).unwrap();
         let state = reverted.read();
-        let revoked = state.objects.get(&state.names.revocation_list()).map(serials_in).unwrap_or_default();
+        let revoked = state.objects.get(&state.names.revocation_list()).map_or_default(serials_in);
         assert!(!revoked.contains(&state.serial_in("orders-user-first").unwrap()), "killed at call {call}");
     }
 }

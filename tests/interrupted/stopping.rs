@@ -1,6 +1,8 @@
 //! Tests that a run only stops a member if that member can restart and the others can keep a quorum. The
 //! conditions in `obstacles` are injected both before planning and during the run.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Action, Intent, Plan},
     report::{Outcome, Report},
@@ -148,8 +150,9 @@ fn members_join_and_restart_in_an_idle_cluster() {
         let world = wanting(&three(), members, "");
         world.state.borrow_mut().obstacles.is_idle = true;
         let ended = world.run(&world.plan_with(&intent));
-        assert!(
-            matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })),
+        assert_matches!(
+            ended,
+            Ended::Report(Report { outcome: Outcome::Completed, .. }),
             "{intent:?}: {ended:?}"
         );
         assert_eq!((world.voters(), world.violations()), (members, Vec::new()));

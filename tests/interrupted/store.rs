@@ -180,7 +180,7 @@ impl State {
     /// The other managers that created an object, if there are any.
     fn makers(&self, object: &Object) -> Vec<Conflict> {
         let live = self.objects.get(&object.key).filter(|live| !field::owners(&live.body).is_empty());
-        let from = live.map(|live| takeover::predecessors(&live.body, &object.body)).unwrap_or_default();
+        let from = live.map_or_default(|live| takeover::predecessors(&live.body, &object.body));
         from.into_iter()
             .filter(|one| one.manager != "kubectl")
             .map(|one| Conflict { field: "metadata.labels".into(), manager: one.manager })

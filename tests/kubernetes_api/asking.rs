@@ -1,7 +1,7 @@
 //! Tests server-side dry runs. They must store nothing, and the client must distinguish the different
 //! reasons for a rejection.
 
-use std::cell::Cell;
+use std::{assert_matches, cell::Cell};
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,
@@ -49,7 +49,7 @@ fn failed(dry_run: DryRun, words: &[&str]) {
 async fn dry_run_neither_creates_nor_modifies_an_object() {
     let space = Space::new("question");
     let absent = ask(&space.config("red")).await;
-    assert!(matches!(absent, DryRun::Accepted { .. }), "{absent:?}");
+    assert_matches!(absent, DryRun::Accepted { .. });
     assert_eq!(space.kubectl(&["get", "configmap", "settings", "--ignore-not-found"]), "");
 
     let made = cluster().await.writer().apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -74,7 +74,7 @@ async fn dry_run_of_a_secret_does_not_conflict_with_values_set_by_another_field_
     let object = accepted(ask(&secret(json!({ "colour": "red" }))).await);
     assert_eq!((object.label("colour"), object.body.get("data")), (Some("red"), None));
     let absent = space.object(Kind::Secret, "others", json!({ "type": "Opaque" }));
-    assert!(matches!(ask(&absent).await, DryRun::Accepted { .. }));
+    assert_matches!(ask(&absent).await, DryRun::Accepted { .. });
 }
 
 #[tokio::test]
@@ -159,7 +159,7 @@ async fn dry_run_of_a_pod_reports_when_it_violates_a_quota_or_pod_security() {
         DryRun::Failed(_) | DryRun::Rejected { .. } => None,
         other => Some(other),
     });
-    assert!(matches!(fine.await, DryRun::Accepted { .. }));
+    assert_matches!(fine.await, DryRun::Accepted { .. });
     space.kubectl(&["create", "quota", "small", "--hard=pods=0"]);
     let over = async || match ask(&pod).await {
         DryRun::Accepted { .. } => None,
@@ -269,11 +269,9 @@ async fn reads_and_dry_runs_report_each_missing_permission() {
         let Lookup::Failed(reason) = found else { panic!("{key}: {found:?}") };
         says(reason, &[&format!("cannot get resource \"{}\"", key.kind.plural())]);
     }
-    assert!(
-        matches!(&denied.pods, Lookup::Failed(reason) if reason.contains("cannot list resource \"pods\""))
-    );
-    assert!(matches!(&denied.journal, Lookup::Failed(_)));
-    assert!(matches!(&denied.revisions, Lookup::Failed(reason) if reason.contains("controllerrevisions")));
+    assert_matches!(&denied.pods, Lookup::Failed(reason) if reason.contains("cannot list resource \"pods\""));
+    assert_matches!(&denied.journal, Lookup::Failed(_));
+    assert_matches!(&denied.revisions, Lookup::Failed(reason) if reason.contains("controllerrevisions"));
 
     let object = space.config("red");
     let dry_runs = reader.ask(std::slice::from_ref(&object)).await;

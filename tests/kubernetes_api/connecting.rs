@@ -2,6 +2,7 @@
 //! reported for each kind of failure.
 
 use std::{
+    assert_matches,
     sync::{
         Arc,
         atomic::{AtomicU32, Ordering},
@@ -57,7 +58,7 @@ async fn connection_and_tls_failures_are_distinguished_from_a_rejected_token() {
     let dead =
         space.kubeconfig(|config| config["clusters"][0]["cluster"]["server"] = json!("https://127.0.0.1:1"));
     let error = error_of(&space, &dead).await;
-    assert!(matches!(error, Error::Unreachable { .. }), "{error:?}");
+    assert_matches!(error, Error::Unreachable { .. });
     says(&error.to_string(), &["https://127.0.0.1:1", "refused"]);
 
     let untrusted = space.kubeconfig(|config| {
@@ -65,7 +66,7 @@ async fn connection_and_tls_failures_are_distinguished_from_a_rejected_token() {
         cluster.retain(|key, _| key == "server");
     });
     let error = error_of(&space, &untrusted).await;
-    assert!(matches!(error, Error::Unreachable { .. }), "{error:?}");
+    assert_matches!(error, Error::Unreachable { .. });
     says(&error.to_string(), &["certificate"]);
 
     let expired = space.kubeconfig(|config| config["users"][0]["user"] = json!({ "token": "expired" }));
@@ -101,10 +102,10 @@ async fn failed_credential_plugin_is_reported_with_stderr_but_never_stdout() {
         error_of(&space, &options).await
     };
     let missing = error("no-such-plugin", &[]).await;
-    assert!(matches!(missing, Error::PluginNotInstalled(_)), "{missing:?}");
+    assert_matches!(missing, Error::PluginNotInstalled(_));
     says(&missing.to_string(), &["`no-such-plugin` is not installed"]);
     let failing = error("sh", &["-c", "echo top-secret-token; echo log in first >&2; exit 7"]).await;
-    assert!(matches!(failing, Error::Plugin(_)), "{failing:?}");
+    assert_matches!(failing, Error::Plugin(_));
     says(&failing.to_string(), &["`sh`", "log in first", "7"]);
     assert!(!format!("{failing:?}").contains("top-secret-token"), "{failing}");
 
@@ -117,7 +118,7 @@ async fn failed_credential_plugin_is_reported_with_stderr_but_never_stdout() {
         marker.display()
     );
     let later = error("sh", &["-c", &script]).await;
-    assert!(matches!(later, Error::Plugin(_)), "{later:?}");
+    assert_matches!(later, Error::Plugin(_));
     says(&later.to_string(), &["session ended"]);
 }
 
@@ -130,7 +131,7 @@ async fn the_proxy_of_a_kubeconfig_is_used_for_requests() {
     let through = live(&Cluster::connect(&options).await.unwrap().reader(), &space.stack()).await.unwrap();
     assert!(tunnels.load(Ordering::Relaxed) > 0, "no request came through the proxy");
     let direct = live(&cluster().await.reader(), &space.stack()).await.unwrap();
-    assert!(matches!(through.target.cluster_uid, Lookup::Found(_)));
+    assert_matches!(through.target.cluster_uid, Lookup::Found(_));
     assert_eq!(through.target.cluster_uid, direct.target.cluster_uid);
 }
 
@@ -140,7 +141,7 @@ async fn a_kubeconfig_that_impersonates_someone_has_only_their_permissions() {
     let space = Space::unmade("impersonating");
     let options = space.kubeconfig(|config| config["users"][0]["user"]["as"] = json!("nobody"));
     let read = Cluster::connect(&options).await.unwrap().reader().volumes(&space.stack()).await.unwrap();
-    assert!(matches!(read, Lookup::Failed(_)), "{read:?}");
+    assert_matches!(read, Lookup::Failed(_));
 }
 
 #[tokio::test]

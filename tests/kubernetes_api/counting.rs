@@ -1,6 +1,7 @@
 //! Counts the requests of a plan, against a mock API server in which every Secret exists.
 
 use std::{
+    assert_matches,
     future::ready,
     sync::atomic::{AtomicUsize, Ordering::SeqCst},
 };
@@ -79,5 +80,5 @@ async fn secret_that_changes_before_its_dry_run_is_read_again() {
     .await;
     let Gathered { observed, .. } = gather_with_users(&server, 1).await;
     let dry_run = &observed.dry_runs[&server.space.key(Kind::Secret, "orders-user-user-0")];
-    assert!(matches!(dry_run, DryRun::Accepted { .. }), "{dry_run:?}");
+    assert_matches!(dry_run, DryRun::Accepted { .. });
 }

@@ -1,6 +1,8 @@
 //! Tests finding and removing foreign fields, which users add to the stack's objects with kubectl.
 //! Server-side apply reports no conflict for an added field, so the plan has to detect it.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect},
     desired::Desired,
@@ -97,7 +99,7 @@ async fn plan_detects_a_foreign_env_var_although_it_causes_no_field_conflict() {
     edited(&space, json!([{ "op": "add", "path": format!("{etcd}/env/-"), "value": variable }]));
     let (observed, plan) = observed(&desired, &Intent::default()).await;
     let dry_run = &observed.dry_runs[&desired.names.stateful_set()];
-    assert!(matches!(dry_run, DryRun::Accepted { .. }), "{dry_run:?}");
+    assert_matches!(dry_run, DryRun::Accepted { .. });
     let codes = |plan: &Plan| plan.blocked.iter().map(|one| one.code.clone()).collect::<Vec<_>>();
     assert_eq!(codes(&plan), ["plan::dangerous_field"]);
 
@@ -149,7 +151,7 @@ async fn removing_a_field_requires_the_observed_uid_and_resource_version() {
     stale(writer.remove_at(&made.key, uid, made.resource_version().expect("an older one"), &pointer).await);
     stale(writer.remove_at(&made.key, "another", version, &pointer).await);
     let nowhere = refused(writer.remove_at(&made.key, uid, version, "/spec/template/nowhere").await);
-    assert!(matches!(nowhere, Error::Invalid { .. }), "{nowhere:?}");
+    assert_matches!(nowhere, Error::Invalid { .. });
     assert!(is_noted(&space));
     writer.remove_at(&made.key, uid, version, &pointer).await.expect("it goes");
     assert!(!is_noted(&space));

@@ -2,6 +2,7 @@
 //! kinds, slow responses and throttling (HTTP 429).
 
 use std::{
+    assert_matches,
     future::{pending, ready},
     sync::{
         Arc,
@@ -69,9 +70,9 @@ async fn expired_or_endless_pagination_fails_instead_of_returning_a_partial_list
     .await;
     let reader = server.connect(&json!({})).await.reader();
     let nodes = reader.nodes().await.unwrap().map(drop);
-    assert!(matches!(&nodes, Lookup::Failed(why) if why.contains("too old")), "{nodes:?}");
+    assert_matches!(&nodes, Lookup::Failed(why) if why.contains("too old"));
     let volumes = reader.volumes(&server.space.stack_with(BY_HAND)).await.unwrap().map(drop);
-    assert!(matches!(&volumes, Lookup::Failed(why) if why.contains("limit of 1000 pages")), "{volumes:?}");
+    assert_matches!(&volumes, Lookup::Failed(why) if why.contains("limit of 1000 pages"));
 }
 
 /// A server with this many groups, each with one kind that has one object.

@@ -2,7 +2,7 @@
 //! token only once.
 
 use std::{
-    fs,
+    assert_matches, fs,
     future::ready,
     os::unix::fs::{PermissionsExt as _, symlink},
     sync::{Arc, Mutex, OnceLock},
@@ -159,7 +159,7 @@ async fn refreshed_tokens_are_kept_in_memory_if_the_kubeconfig_is_read_only() {
     let before = fs::read_to_string(file).unwrap();
     let reader = Cluster::connect(&options).await.unwrap().reader();
     let refused = reader.object(&server.space.config("blue").key).await.map(drop);
-    assert!(matches!(refused, Lookup::Failed(_)), "{refused:?}");
+    assert_matches!(refused, Lookup::Failed(_));
     reader.target().await.unwrap();
     assert_eq!((fs::read_to_string(file).unwrap(), refreshes(&server)), (before, 2));
 }

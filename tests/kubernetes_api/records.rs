@@ -1,6 +1,6 @@
 //! Tests the journal's ConfigMap, the Lease that locks a stack, port-forward errors and pod Events.
 
-use std::{process::Command, time::Duration};
+use std::{assert_matches, process::Command, time::Duration};
 
 use etcdctl_stack::{
     clients::kubernetes::Error,
@@ -118,7 +118,7 @@ async fn lock_is_exclusive_until_it_is_released_or_its_holder_is_known_to_be_dea
     assert_eq!(refused(writer.lock(&names, "you", later(49), 30, unknown).await), locked("me", later(50)));
     // According to the clocks it has expired, but it was just renewed.
     let refusal = refused(writer.lock(&names, "you", later(51), 30, unknown).await);
-    assert!(matches!(refusal, Error::Locked { .. }), "{refusal:?}");
+    assert_matches!(refusal, Error::Locked { .. });
     let yours = writer.lock(&names, "you", later(51), 30, |held| held == "me").await.unwrap();
     stale(writer.renew(&mut mine, later(52)).await);
     stale(writer.unlock(mine).await);

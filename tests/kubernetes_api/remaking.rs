@@ -1,6 +1,8 @@
 //! Tests changes to immutable fields: how the API server responds, and whether the plan recreates the
 //! object or is blocked.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect, Reader},
     desired::{CLUSTER_ID, Desired, with_replicas},
@@ -51,13 +53,13 @@ async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it(
 
     let (observed, plan) = planned(&reader, &larger).await;
     let accepted = &observed.dry_runs[&key];
-    assert!(matches!(accepted, DryRun::Accepted { .. }), "{accepted:?}");
+    assert_matches!(accepted, DryRun::Accepted { .. });
     let change = plan.changes.iter().find(|change| change.key == key).expect("a change");
     let paths: Vec<&str> = change.fields.iter().map(|field| field.path.as_str()).collect();
     let storage = "spec.volumeClaimTemplates[data].spec.resources.requests.storage";
     assert_eq!((change.verb, paths), (Verb::Recreate, vec![storage]));
 
-    // Otherwise the server refuses the change, without naming the field.
+    // Otherwise the server refuses the change. It names the field only since Kubernetes 1.37.
     let made = reader.object(&key).await.found().cloned().expect("it is there");
     let set = with_replicas(&larger.stateful_set, 0);
     let error = refused(writer.apply(&set, &same(&made)).await);
@@ -208,7 +210,7 @@ async fn pvc_expansion_requires_the_observed_uid_and_resource_version() {
     stale(writer.grow(&made.key, uid, "1", size).await);
     // It is not bound, and has no class that allows expansion.
     let error = refused(writer.grow(&made.key, uid, version, size).await);
-    assert!(matches!(error, Error::Forbidden { .. } | Error::Invalid { .. }), "{error:?}");
+    assert_matches!(error, Error::Forbidden { .. } | Error::Invalid { .. });
     assert_eq!(space.get(&made.key)["spec"]["resources"]["requests"]["storage"], "1Gi");
 }
 

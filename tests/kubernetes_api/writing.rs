@@ -1,7 +1,7 @@
 //! Tests creating and applying objects. Each write has a precondition on the object's state, and never
 //! takes a foreign field.
 
-use std::collections::BTreeMap;
+use std::{assert_matches, collections::BTreeMap};
 
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect},
@@ -39,7 +39,7 @@ async fn write_is_rejected_if_any_of_its_preconditions_fails() {
     let made = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
     stale(writer.apply(&space.config("blue"), &Expect::Absent).await);
     let error = refused(writer.create(&space.config("blue")).await);
-    assert!(matches!(error, Error::AlreadyExists(_)), "{error:?}");
+    assert_matches!(error, Error::AlreadyExists(_));
 
     space.kubectl(&["label", "configmap", "settings", "from=kubectl"]);
     stale(writer.apply(&space.config("blue"), &unchanged(&made)).await);

@@ -5,6 +5,7 @@
 //! expected output.
 
 use std::{
+    assert_matches,
     collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
@@ -342,6 +343,6 @@ fn check_reports_conflicting_or_unsafe_settings_with_one_finding_each() {
     for (rest, words) in cases {
         let found = parse_and_check("a.toml", &format!("[stack]\nname = 'a'\nnamespace = 'a'\n{rest}\n"));
         let found = found.map_or_else(|findings| findings.all, |checked| checked.warnings);
-        assert!(matches!(&found[..], [only] if only.message.contains(words)), "{rest}: {}", rendered(&found));
+        assert_matches!(&found[..], [only] if only.message.contains(words), "{rest}: {}", rendered(&found));
     }
 }

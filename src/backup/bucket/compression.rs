@@ -130,6 +130,8 @@ impl Decompressor<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn compressed(data: &[u8]) -> (Described, Vec<u8>) {
@@ -185,7 +187,7 @@ mod tests {
             match decompressed(&stored[..length], 100).await {
                 // The file was truncated exactly between the two frames.
                 Ok(read) => assert!(read == data, "{length}"),
-                Err(error) => assert!(matches!(error, Error::Snapshot(error) if error.is_damage())),
+                Err(error) => assert_matches!(error, Error::Snapshot(error) if error.is_damage()),
             }
         }
     }

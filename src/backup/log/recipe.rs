@@ -156,8 +156,7 @@ impl Log<'_> {
             "revision {revision} is the last revision that the streamer had received by {time}"
         ))];
         if time.duration_since(at(known)) > LAG_WARNING_THRESHOLD {
-            let until =
-                next.map(|next| format!(" and {}", format_utc_seconds(at(next.arrived)))).unwrap_or_default();
+            let until = next.map_or_default(|next| format!(" and {}", format_utc_seconds(at(next.arrived))));
             let when = if next.is_some() { "between" } else { "after" };
             notes.push(PointNote::StreamerLagged(message!(
                 "the streamer was behind at that time, so this restore point may lack writes made before \
@@ -219,7 +218,7 @@ impl Recipe {
 
     /// Returns a digest to use in place of the snapshot's SHA-256, which is unknown until the snapshot is built.
     pub fn identity(&self, sha256_of_base: &str) -> String {
-        let timeline = self.timeline.map(|name| name.to_string()).unwrap_or_default();
+        let timeline = self.timeline.map_or_default(|name| name.to_string());
         sha256_of_text(&format!("{sha256_of_base} {timeline} {}", self.revision))
     }
 

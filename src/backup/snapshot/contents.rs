@@ -17,9 +17,7 @@ use crate::{
 /// Reads a snapshot's storage version, downgrade target and auth state. Unreadable values get their defaults, since
 /// it is up to etcd to decide whether a snapshot is usable.
 pub fn contents(path: &Path) -> Contents {
-    File::open(path)
-        .map(|file| contents_of(&|at, into| file.read_exact_at(into, at).ok()))
-        .unwrap_or_default()
+    File::open(path).map_or_default(|file| contents_of(&|at, into| file.read_exact_at(into, at).ok()))
 }
 
 /// Like [`contents`], but reads through a callback.

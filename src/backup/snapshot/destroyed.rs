@@ -41,7 +41,7 @@ impl DestroyMark {
     /// Returns the name of the file that stores this mark.
     pub(crate) fn file_name(&self, namespace: &str, stack: &str) -> String {
         let [at, since] = [self.at, self.since].map(|time| time.strftime(TIME));
-        let uid = self.kubernetes_cluster.as_ref().map(|uid| format!(".{uid}")).unwrap_or_default();
+        let uid = self.kubernetes_cluster.as_ref().map_or_default(|uid| format!(".{uid}"));
         format!("{}{at}.{since}.{}{uid}", prefix(namespace, stack), self.install)
     }
 

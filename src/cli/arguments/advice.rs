@@ -16,7 +16,7 @@ pub fn add_usage_tip(error: &mut Error, mut command: Command) {
     command.build();
     // Find the subcommand, so that we can print its normal usage line. The usage line in clap's error makes the typed
     // and suggested flags look required.
-    let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
+    let usage = error.get(ContextKind::Usage).map_or_default(ToString::to_string);
     for word in usage.split_whitespace().skip(2) {
         command = command.find_subcommand(word).cloned().unwrap_or(command);
     }
@@ -27,7 +27,7 @@ pub fn add_usage_tip(error: &mut Error, mut command: Command) {
         _ => return,
     };
     error.insert(ContextKind::Usage, ContextValue::StyledStr(command.render_usage()));
-    let typed = error.get(unknown).map(ToString::to_string).unwrap_or_default();
+    let typed = error.get(unknown).map_or_default(ToString::to_string);
     let typed = typed.split([' ', '=']).next().unwrap_or_default();
     let advice = tip_for_command(command.get_name(), typed);
     for kind in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand] {

@@ -217,7 +217,7 @@ impl Task<'_> {
         let mut text = String::new();
         for wanted in self.wanted_comments(progress, comment_limit(forge)) {
             let sent = forge.would_create(&wanted.text);
-            let body = sent.body.map(|body| body.to_string()).unwrap_or_default();
+            let body = sent.body.map_or_default(|body| body.to_string());
             text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
         }
         self.output.say(
@@ -246,7 +246,7 @@ impl Task<'_> {
     /// Renders all plans as one document, without the marker line that identifies a comment.
     fn text_without_marker(&self, progress: &Progress, limit: Limit) -> String {
         let Body { text, .. } = self.render_comment_body(&self.parts(progress), "", limit);
-        text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
+        text.split_once('\n').map_or_default(|(_, rest)| rest.to_owned())
     }
 
     /// Appends the plans to the GitHub job summary. Returns true on success.

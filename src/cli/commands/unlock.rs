@@ -46,7 +46,7 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
 /// Describes the lock's holder and the consequences of breaking the lock.
 fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
     let Held { identity, since, .. } = held;
-    let since = since.map(|since| format!(", which took it at {}", when(since))).unwrap_or_default();
+    let since = since.map_or_default(|since| format!(", which took it at {}", when(since)));
     let liveness_text = match liveness {
         Liveness::Over => "That run is dead: its process on this machine has ended.".to_owned(),
         Liveness::Alive => "That run is alive: its process is running on this machine.".to_owned(),

@@ -50,7 +50,7 @@ pub async fn require_stack(
     output: &Output,
 ) -> Result<StackFile, Exit> {
     find(named, namespace, global, output).await?.ok_or_else(|| {
-        let name = named.first().map(|name| format!(" `{}`", name.display())).unwrap_or_default();
+        let name = named.first().map_or_default(|name| format!(" `{}`", name.display()));
         let what = format!("namespace `{namespace}` has no stack{name}");
         let list = Command::fixed("etcdctl-stack status -A").args(commands::connection_flags(global));
         output.error(what, Some(message!("{list} lists the stacks of this Kubernetes cluster", list)))

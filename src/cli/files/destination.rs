@@ -23,7 +23,7 @@ pub fn for_preview(snapshot_dir: Option<&Path>, is_strict: bool) -> Destination 
     let dir = choose_snapshot_dir(snapshot_dir);
     let from = snapshot_dir_origin(snapshot_dir);
     let is_on_ci_runner = crate::cli::is_automated() && from == SnapshotDirOrigin::Default;
-    let lifetime = dir.as_deref().map(|dir| lifetime_of(dir, is_on_ci_runner)).unwrap_or_default();
+    let lifetime = dir.as_deref().map_or_default(|dir| lifetime_of(dir, is_on_ci_runner));
     Destination { snapshot_dir: dir, from, lifetime, is_strict, obstacles: None }
 }
 

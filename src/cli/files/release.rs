@@ -42,10 +42,7 @@ pub async fn read_from_stdin(
     let releases: Vec<Release> =
         Release::extract_stack_files(&text).iter().filter_map(|file| Release::of(file)).collect();
     let name = |release: &Release| {
-        release
-            .stack_namespace_and_name()
-            .map(|(namespace, name)| format!("{namespace}/{name}"))
-            .unwrap_or_default()
+        release.stack_namespace_and_name().map_or_default(|(namespace, name)| format!("{namespace}/{name}"))
     };
     let release = match releases.as_slice() {
         [only] => only.clone(),

@@ -75,7 +75,7 @@ pub fn require_unambiguous(
             NAME_ALL,
         );
     }
-    let what = mixed_contexts_warning(&stacks, &fallback).map(|(_, what)| what).unwrap_or_default();
+    let what = mixed_contexts_warning(&stacks, &fallback).map_or_default(|(_, what)| what);
     output.warning(format!("{what}. No other context is used"), NAME_ALL);
     Ok(())
 }

@@ -68,7 +68,7 @@ pub async fn print_stacks_without_files(entries: &[Entry], global: &Global, outp
         all.retain(|(namespace, name)| !has_file(namespace, name));
         let names: Vec<String> = all.iter().map(|(namespace, name)| format!("{namespace}/{name}")).collect();
         let names = contexts::format_names(&Vec::from_iter(names.iter().map(String::as_str)));
-        let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
+        let place = context.as_ref().map_or_default(|context| format!(" in context `{context}`"));
         (!all.is_empty())
             .then(|| format!("Stacks{place} with no matching stack file: {names}. `status -A` shows them."))
     };

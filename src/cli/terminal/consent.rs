@@ -194,7 +194,7 @@ fn restart_notice(plan: &Plan) -> String {
         _ => ", and the cluster is unavailable while they restart",
     };
     match plan.restarts().as_slice() {
-        [] => plan.pause().map(|when| format!(" The cluster is unavailable {when}.")).unwrap_or_default(),
+        [] => plan.pause().map_or_default(|when| format!(" The cluster is unavailable {when}.")),
         members => format!(" This plan restarts {}{down}.", members.join(", ")),
     }
 }

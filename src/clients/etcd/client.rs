@@ -68,7 +68,7 @@ impl Client {
 
     /// Returns the certificate and CA names that the member sent in the last TLS handshake.
     pub fn hello(&self) -> Hello {
-        self.route.tls.as_ref().map(Tls::last_hello).unwrap_or_default()
+        self.route.tls.as_ref().map_or_default(Tls::last_hello)
     }
 
     /// Returns the member's status. Works on learners too.

@@ -240,7 +240,7 @@ fn classify_message(text: &str) -> Option<Error> {
 /// request.
 fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     let chain: Vec<_> = error_chain(cause).collect();
-    let text = chain.last().map(ToString::to_string).unwrap_or_default();
+    let text = chain.last().map_or_default(ToString::to_string);
     if let Some(DialFailed(error)) = chain.iter().find_map(|cause| cause.downcast_ref()) {
         return Error::Unreachable(error.into());
     }

@@ -272,7 +272,7 @@ pub fn from_status(code: u16, body: &Value) -> Error {
 
 /// Extracts the error message from a `Status`, or from a plain-text body such as a proxy's.
 fn extract_message(body: &Value) -> String {
-    let text = body["message"].as_str().or_else(|| body.as_str()).map(str::trim).unwrap_or_default();
+    let text = body["message"].as_str().or_else(|| body.as_str()).map_or_default(str::trim);
     if text.is_empty() { "no reason given".to_owned() } else { text.lines().collect::<Vec<_>>().join("\n") }
 }
 

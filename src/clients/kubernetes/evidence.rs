@@ -281,8 +281,7 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
         let (state, details) = container["state"].as_object()?.iter().next()?;
         let termination = container.pointer("/lastState/terminated").unwrap_or(details);
         // Show only the exit code, because another container's termination message may contain secrets.
-        let code =
-            termination["exitCode"].as_i64().map(|code| format!("(exit code {code})")).unwrap_or_default();
+        let code = termination["exitCode"].as_i64().map_or_default(|code| format!("(exit code {code})"));
         Some(format!(
             "container {} is {state} and not ready {} {code}",
             text(&container["name"]),

@@ -83,8 +83,7 @@ impl Watch {
             });
         }
         seen.as_ref()
-            .map(|seen| Activity { unchanged_for: seen.since.elapsed(), renewed: seen.renewed })
-            .unwrap_or_default()
+            .map_or_default(|seen| Activity { unchanged_for: seen.since.elapsed(), renewed: seen.renewed })
     }
 }
 
@@ -351,6 +350,8 @@ fn parse_held_lock(body: &Value) -> Option<Held> {
 #[cfg(test)]
 mod tests {
 
+    use std::assert_matches;
+
     use http::{Request, Response};
     use http_body_util::{BodyExt, Full};
     use kube::client::Body;
@@ -423,7 +424,7 @@ mod tests {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             // A run that arrives later finds the lock taken.
-            assert!(matches!(lock(&store.writer(), "late", NOW).await, Err(Error::Locked { .. })));
+            assert_matches!(lock(&store.writer(), "late", NOW).await, Err(Error::Locked { .. }));
         }
     }
 
@@ -434,11 +435,11 @@ mod tests {
             let theirs = store.writer();
             let mine = store.writer();
             let mut held = lock(&theirs, "alive", clock).await.unwrap();
-            assert!(matches!(lock(&mine, "me", NOW).await, Err(Error::Unrenewed { .. })));
+            assert_matches!(lock(&mine, "me", NOW).await, Err(Error::Unrenewed { .. }));
             for seconds in 1..8 {
                 theirs.renew(&mut held, clock + SignedDuration::from_secs(seconds)).await.unwrap();
                 let refused = lock(&mine, "me", NOW).await.unwrap_err();
-                assert!(matches!(&refused, Error::Locked { holder, .. } if holder == "alive"), "{refused}");
+                assert_matches!(&refused, Error::Locked { holder, .. } if holder == "alive", "{refused}");
             }
         }
     }

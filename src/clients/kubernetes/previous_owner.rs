@@ -56,7 +56,7 @@ impl Reader {
             |service: &Value| (service["metadata"]["labels"][INSTANCE] == instance).then(|| service.clone());
         let path = path::collection(Kind::Service, Some(&names.namespace));
         let services = self.http.list_optional(&path, "Services", of_instance).await?;
-        Ok(services.found().map(|services| candidate_parent_charts(services)).unwrap_or_default())
+        Ok(services.found().map_or_default(|services| candidate_parent_charts(services)))
     }
 
     /// Lists the members' NetworkPolicies that Argo CD or Flux could prune along with the StatefulSet.

@@ -411,7 +411,7 @@ impl Reader {
         let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[LabelledPvc]>>();
         let list = async { Ok::<_, Error>(self.http.list_items(&path).await?.map(parsed)) };
         let list = self.http.cached_or_fetch(&path, list).await?;
-        let stacks = list.found().map(|all| count_other_stacks_pvcs(names, all)).unwrap_or_default();
+        let stacks = list.found().map_or_default(|all| count_other_stacks_pvcs(names, all));
         let is_wanted = |pvc: &&Pvc| wanted.contains(&pvc.name);
         let listed = list.found().into_iter().flat_map(|all| all.iter());
         let provisioners =

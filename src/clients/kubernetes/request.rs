@@ -326,6 +326,7 @@ fn retry_after(headers: &HeaderMap) -> Duration {
 #[cfg(test)]
 mod tests {
     use std::{
+        assert_matches,
         sync::{
             Arc,
             atomic::{AtomicUsize, Ordering},
@@ -392,7 +393,7 @@ mod tests {
     async fn request_with_an_invalid_name_is_never_sent() {
         let (http, asked) = server(vec![response(200, "{}")]);
         let path = super::super::path::in_namespace("/api/v1", "shop/configmaps/mark#", "secrets");
-        assert!(matches!(http.get(&path).await, Err(Error::Invalid { .. })));
+        assert_matches!(http.get(&path).await, Err(Error::Invalid { .. }));
         assert_eq!(asked.load(Ordering::Relaxed), 0);
     }
 

@@ -61,7 +61,7 @@ pub fn to_standard_layout(
 pub fn facts(body: &Value) -> SecretFacts {
     let values = decode_data(body);
     let ca_pem = values.get("ca.crt").map(Vec::as_slice);
-    let trusts = ca_pem.map(pki::parse_cas).unwrap_or_default();
+    let trusts = ca_pem.map_or_default(pki::parse_cas);
     let key = values.get("tls.key").map(Vec::as_slice);
     let certificate = values
         .get("tls.crt")

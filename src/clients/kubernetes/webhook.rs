@@ -59,7 +59,7 @@ impl Reader {
 }
 
 fn describe_failure(reason: &str, owner: Option<&str>) -> String {
-    let owner = owner.map(|owner| format!(" of `{owner}`")).unwrap_or_default();
+    let owner = owner.map_or_default(|owner| format!(" of `{owner}`"));
     let webhook = webhook_name(reason).map(|name| format!("webhook `{name}`{owner}"));
     let webhook = webhook.unwrap_or_else(|| "a webhook".to_owned());
     let problem = if reason.contains("does not support dry run") {

@@ -1,4 +1,4 @@
-use std::net::IpAddr;
+use std::{assert_matches, net::IpAddr};
 
 use super::*;
 
@@ -216,8 +216,8 @@ fn each_unreadable_input_has_its_own_error() {
     let encrypted = "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n";
     assert_eq!(with_key(encrypted), Err(Error::EncryptedKey));
     let broken = b"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
-    assert!(matches!(facts(broken, None, None), Err(Error::NotCertificate(_))));
-    assert!(matches!(with_key(&pair.key_pem.replace('M', "N")), Err(Error::NotKey(_))));
+    assert_matches!(facts(broken, None, None), Err(Error::NotCertificate(_)));
+    assert_matches!(with_key(&pair.key_pem.replace('M', "N")), Err(Error::NotKey(_)));
 }
 
 #[test]

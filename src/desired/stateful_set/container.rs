@@ -82,7 +82,7 @@ pub fn data_security_context(stack: &Stack) -> Value {
 /// The image with etcd and etcdctl.
 pub fn image(stack: &Stack) -> String {
     let image = &stack.image;
-    let digest = image.digest.as_ref().map(|digest| format!("@{digest}")).unwrap_or_default();
+    let digest = image.digest.as_ref().map_or_default(|digest| format!("@{digest}"));
     format!("{}:{}{digest}", image.repository, image.tag)
 }
 

@@ -60,8 +60,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if another field manager has set fields in the object, which suggests that someone else relies on it.
     pub(super) async fn require_no_other_manager(&mut self, key: &ObjectKey) -> Result<(), Halt> {
-        let others =
-            self.read_live_object(key).await?.map(|object| set_by_others(&object)).unwrap_or_default();
+        let others = self.read_live_object(key).await?.map_or_default(|object| set_by_others(&object));
         match others.as_slice() {
             [] => Ok(()),
             others => Err(Halt::because(format!(

@@ -222,7 +222,7 @@ fn describe_restarts(restarts: i32) -> String {
 
 /// Describes a pod in one line, followed by lines for its last log message and the meaning of its error, if known.
 fn pod_details(pod: &Pod) -> Vec<String> {
-    let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
+    let node = pod.node.as_ref().map_or_default(|node| format!(" on {node}"));
     let subject = format!("pod {}{node}", pod.name);
     let Some(problem) = &pod.problem else {
         let ready = if pod.ready { "Ready" } else { "not Ready" };

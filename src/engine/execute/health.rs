@@ -268,6 +268,8 @@ fn restart_risk_without_quorum(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::{
         engine::execute::fake::{Fake, FakeState},
@@ -411,7 +413,7 @@ mod tests {
         let said = fake.run(async |run| {
             let halt =
                 run.require_precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
-            assert!(matches!(halt, Halt::Stopped { details, .. } if details.len() == 3));
+            assert_matches!(halt, Halt::Stopped { details, .. } if details.len() == 3);
             run.said.clone().unwrap()
         });
         assert_eq!(said, "3 of 5 voters to be healthy: orders-3 does not answer: connection refused");

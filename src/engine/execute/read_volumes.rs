@@ -124,8 +124,7 @@ impl<W: World> Run<'_, W> {
         if is_rebuild {
             return Halt::because(reason);
         }
-        let pvc =
-            self.names.ordinal_named(name).map(|ordinal| self.names.pvc(ordinal).name).unwrap_or_default();
+        let pvc = self.names.ordinal_named(name).map_or_default(|ordinal| self.names.pvc(ordinal).name);
         Halt::Stopped {
             reason,
             details: vec![message!(

@@ -370,6 +370,8 @@ fn history_entry(run: journal::RunRecord) -> PastRun {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use futures::FutureExt;
     use jiff::Timestamp;
 
@@ -498,7 +500,7 @@ mod tests {
 
         fake.state().is_lock_lost = true;
         let result = finished(&fake, None).now_or_never().unwrap();
-        assert!(matches!(result, Err(Failure::LockLost(_))), "{result:?}");
+        assert_matches!(result, Err(Failure::LockLost(_)));
         assert_eq!(fake.state().journal, before);
 
         fake.state().is_lock_lost = false;

@@ -53,8 +53,7 @@ impl<W: World> Run<'_, W> {
         key: &ObjectKey,
         planned_managers: &[Predecessor],
     ) -> Result<(), Halt> {
-        let managers =
-            self.read_live_object(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
+        let managers = self.read_live_object(key).await?.map_or_default(|live| takeover::others(&live.body));
         match managers.iter().find(|current| !planned_managers.iter().any(|planned| planned.covers(current)))
         {
             None => Ok(()),

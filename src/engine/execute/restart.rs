@@ -278,6 +278,8 @@ pub(super) fn has_exited(pod: &Pod) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::engine::execute::fake::{Fake, FakeState, pod_error};
 
@@ -291,10 +293,7 @@ mod tests {
         fake.set_observed_template(2, "closed-to-clients");
         fake.state().pvcs.get_mut(&2).unwrap().terminating = true;
         let ended = fake.run(async |run| run.restart_together(&[0, 1, 2]).await);
-        assert!(
-            matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.text().contains("data-orders-2")),
-            "{ended:?}"
-        );
+        assert_matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.text().contains("data-orders-2"));
         assert!(fake.state().log.is_empty());
     }
 
@@ -314,7 +313,7 @@ mod tests {
             let fake = Fake::of(3);
             change(&mut fake.state());
             let ended = restart(&fake);
-            assert!(matches!(ended, Err(Halt::Stopped { .. })), "{ended:?}");
+            assert_matches!(ended, Err(Halt::Stopped { .. }));
             assert!(fake.state().log.is_empty());
         }
         let fake = Fake::of(3);
@@ -395,7 +394,7 @@ mod tests {
         let fake = Fake::of(3);
         restart(&fake).unwrap();
         let next = fake.run(async |run| run.restart(2, "orders-2", "pod-2", RestartReason::Asked, &[]).await);
-        assert!(matches!(next, Err(Halt::Stopped { .. })), "{next:?}");
+        assert_matches!(next, Err(Halt::Stopped { .. }));
         assert_eq!(fake.state().log, ["delete orders-1"]);
     }
 

@@ -169,7 +169,7 @@ fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
         made_namespace: false,
         who: who.to_owned(),
         tool_version: env!("CARGO_PKG_VERSION").to_owned(),
-        stack: journal.run.as_ref().map(|run| run.stack.clone()).unwrap_or_default(),
+        stack: journal.run.as_ref().map_or_default(|run| run.stack.clone()),
         commit: None,
         step_timeout: STEP_TIMEOUT,
     }

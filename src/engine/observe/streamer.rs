@@ -14,10 +14,7 @@ pub async fn fetch_gaps(reader: &Reader, desired: &Desired) -> Vec<LogGap> {
         return gaps;
     }
     let Some(store) = Store::in_bucket(&desired.stack) else { return Vec::new() };
-    Box::pin(store.best_effort_catalog())
-        .await
-        .map(|catalog| catalog.known.ancestry.gaps())
-        .unwrap_or_default()
+    Box::pin(store.best_effort_catalog()).await.map_or_default(|catalog| catalog.known.ancestry.gaps())
 }
 
 async fn ask_streamer(reader: &Reader, Desired { names, .. }: &Desired) -> Option<Vec<LogGap>> {

@@ -54,7 +54,7 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
     const SPINNER: [char; 8] = ['⠋', '⠙', '⠹', '⠸', '⠴', '⠦', '⠧', '⠏'];
     let spinner = SPINNER[elapsed.subsec_millis() as usize * SPINNER.len() / 1000];
     let time = format_duration(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
-    let waiting = waiting_for.map(|what| format!(", waiting for {what}")).unwrap_or_default();
+    let waiting = waiting_for.map_or_default(|what| format!(", waiting for {what}"));
     let title = style.wrap(&format!(" {spinner} "), 6, title);
     format!("{title}\n{}\n", style.wrap("      ", 6, format!("{time}{waiting}")))
 }

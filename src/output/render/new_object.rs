@@ -209,7 +209,7 @@ fn describe_ephemeral_storage(spec: &Value, container: &Value) -> Option<String>
     let place = if empty_dir["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
     let size =
         empty_dir.get("sizeLimit").or_else(|| container.pointer("/resources/requests/ephemeral-storage"));
-    let size = size.map(|size| format!("{} each, ", words(size))).unwrap_or_default();
+    let size = size.map_or_default(|size| format!("{} each, ", words(size)));
     Some(format!("{size}{place}, deleted with its pod"))
 }
 

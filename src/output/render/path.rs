@@ -38,7 +38,7 @@ pub(super) fn format_likely_cause(Likely(explanation): &Likely) -> Message {
 }
 
 pub(super) fn format_recent_change(Changed { at, text }: &Changed) -> Message {
-    let at = at.map(|at| format!("{} ", at.strftime("%Y-%m-%d %H:%M:%S"))).unwrap_or_default();
+    let at = at.map_or_default(|at| format!("{} ", at.strftime("%Y-%m-%d %H:%M:%S")));
     message!("changed: {at}{text}", at, text)
 }
 

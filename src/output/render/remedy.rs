@@ -45,7 +45,7 @@ fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &Target, style: 
     let command = |command_target: &Target, purpose: &Message| {
         let purpose = purpose.clone().with_target(target);
         let command = remedy.command().map(|command| command.with_target(command_target));
-        command.map(|command| command_and_purpose(label, &command, purpose, style)).unwrap_or_default()
+        command.map_or_default(|command| command_and_purpose(label, &command, purpose, style))
     };
     let words = |first: &str, text: &Message| style.line(first, 6, text.clone().with_target(target));
     match remedy {

@@ -54,8 +54,7 @@ pub fn resolve(
     now: Timestamp,
 ) -> Resolved {
     let live = &observed.live;
-    let mut resolved_intent =
-        intent.unfinished_run(live).map(|run| run.resolved_intent.clone()).unwrap_or_default();
+    let mut resolved_intent = intent.unfinished_run(live).map_or_default(|run| run.resolved_intent.clone());
     // When a user resumes the guard's repair, the run no longer counts as a repair. Members that respond again do not
     // need to be replaced.
     if !std::mem::take(&mut resolved_intent.repairs).is_empty() {
@@ -186,7 +185,7 @@ fn require_takeable_field<'a>(
         ));
     };
     let live = observed.live.object(&object.key);
-    let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let owners = live.map_or_default(|live| field::owners(&live.body));
     let sets = |owner: &&field::Owner| {
         !owner.is_us() && owner.fields.iter().any(|path| path.is_shown_as(&one.field))
     };

@@ -119,7 +119,7 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<Warning
 /// repair yet.
 fn is_replacement_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
-    let before = mandate.map(|config_map| repairs_in_mandate(&config_map.body)).unwrap_or_default();
+    let before = mandate.map_or_default(|config_map| repairs_in_mandate(&config_map.body));
     desired
         .stack
         .guard

@@ -36,7 +36,7 @@ fn format_permissions(missing: &[&Permission]) -> String {
     let alike =
         group_by_key(kinds.iter().map(|((kind, namespace), verbs)| ((verbs, namespace), kind.as_str())));
     let phrases = alike.iter().map(|((verbs, namespace), kinds)| {
-        let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
+        let place = namespace.as_ref().map_or_default(|namespace| format!(" in {namespace}"));
         format!("{} {}{place}", join_with_and(verbs), join_with_and(kinds))
     });
     phrases.collect::<Vec<_>>().join("; ")

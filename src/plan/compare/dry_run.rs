@@ -32,7 +32,7 @@ impl Comparison {
             .live
             .object(key)
             .filter(is_adopted)
-            .map_or_else(Vec::new, |found| adopt::predecessors(desired, &observed.live, object, found));
+            .map_or_default(|found| adopt::predecessors(desired, &observed.live, object, found));
         let is_unresolved = |conflict: &&Conflict| {
             !field_owner::is_taken(&resolved_intent.take, key, conflict)
                 && !predecessors

@@ -102,6 +102,8 @@ fn after_adoption(sent: &Object, live: &Object) -> Object {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use serde_json::json;
 
     use super::*;
@@ -173,7 +175,7 @@ mod tests {
             let metadata = json!({ "labels": { "a": "8", "b": label } });
             predicted(metadata, json!({ "revisionHistoryLimit": 3, "containers": [etcd] }))
         };
-        assert!(matches!(send("2", "--x=1"), DryRun::Accepted { .. }));
+        assert_matches!(send("2", "--x=1"), DryRun::Accepted { .. });
         let DryRun::Conflict { conflicts, forced } = send("7", "--x=2") else { panic!("no conflict") };
         let conflict =
             |field: &str, manager: &str| Conflict { field: field.to_owned(), manager: manager.to_owned() };

@@ -73,7 +73,7 @@ impl Comparison {
                     "the members run etcd {runs}, and {wanted} is more than one minor version away: etcd can \
                      only change by one minor version at a time"
                 ),
-                next.map_or_else(String::new, |next| {
+                next.map_or_default(|next| {
                     format!("first set `cluster.version` to \"{next}\" and apply, then to \"{wanted}\"")
                 }),
             );

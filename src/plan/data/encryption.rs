@@ -134,5 +134,5 @@ fn public_keys_of_last_run(live: &Live) -> Option<Vec<String>> {
     let Some(run) = live.journal.found().and_then(|journal| journal.run.as_ref()) else {
         return Some(Vec::new());
     };
-    Some(parse_applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default())
+    Some(parse_applied_stack(&run.stack)?.backup.map_or_default(|backup| backup.encrypt_to))
 }

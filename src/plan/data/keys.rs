@@ -177,7 +177,7 @@ pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> KeyRestorePlan {
     {
         return KeyRestorePlan { blocked: vec![reason], ..KeyRestorePlan::default() };
     }
-    let mut warnings = changes.map(skipped_key_warnings).unwrap_or_default();
+    let mut warnings = changes.map_or_default(skipped_key_warnings);
     if changes.is_some_and(|changes| changes.writes() == 0) {
         return KeyRestorePlan { warnings, ..KeyRestorePlan::default() };
     }
@@ -389,7 +389,7 @@ fn comparison_error(context: PlanContext<'_>, request: &KeyRestore, why: &NotCom
             message!("plan again: {plan}", plan = plan_again(&from)),
         ),
         NotCompared::Compacted { oldest, log } => {
-            let log = log.as_ref().map(|log| message!(", and {log}", log)).unwrap_or_default();
+            let log = log.as_ref().map_or_default(|log| message!(", and {log}", log));
             let help = match saved {
                 Some(_) => message!(
                     "restore that revision from the snapshot that the unfinished run saved: {plan}",

@@ -311,7 +311,7 @@ pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanCont
     else {
         return Vec::new();
     };
-    let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
+    let version = source.statuses().next().map_or_default(|status| status.version.as_str());
     let members = count(source.members.len(), "member");
     let size = Quantity::in_mebibytes(source.largest_database_bytes());
     let name =

@@ -173,7 +173,7 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
 }
 
 fn describe_other_served_data_dirs(desired: &Desired, live: &Live) -> String {
-    let served = reconciled_volume_record(desired, live).map(|record| record.served).unwrap_or_default();
+    let served = reconciled_volume_record(desired, live).map_or_default(|record| record.served);
     let active = current_data_dir(desired, live);
     let others = Vec::from_iter(served.directories_other_than(&active).map(|other| format!("`{other}`")));
     if others.is_empty() {

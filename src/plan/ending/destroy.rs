@@ -168,7 +168,7 @@ fn resolve_delete_requests(
     intent: &Intent,
 ) -> ResolvedIntent {
     let begun = intent.unfinished_run(live).filter(|run| run.resolved_intent.end == Some(Ending::Destroy));
-    let mut delete = begun.map(|run| run.resolved_intent.delete.clone()).unwrap_or_default();
+    let mut delete = begun.map_or_default(|run| run.resolved_intent.delete.clone());
     for named in &intent.delete {
         match find_key_and_uid(desired, live, named) {
             Some((key, uid)) => drop(delete.record(&key, &uid)),

@@ -63,7 +63,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     // Certificates may be renewed in the middle of another repair, which stays unfinished.
     plan.complete &= context.resolved_intent.repairs.keys().all(|repair| scope.has(*repair));
     let Comparison { changes, blocked, failed_reads, .. } = comparison;
-    let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
+    let inventory = journal.map_or_default(|journal| journal.inventory.clone());
     Draft {
         changes,
         blocked,

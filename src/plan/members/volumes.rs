@@ -143,7 +143,7 @@ pub fn unbound_pvcs_to_recreate(context: PlanContext<'_>, state: &State) -> BTre
 fn is_size_changing(context: PlanContext<'_>) -> bool {
     let wanted = &context.desired.stateful_set;
     let live = context.observed.live.object(&wanted.key);
-    let unchangeable = live.map(|live| immutable::immutable_differences(wanted, live)).unwrap_or_default();
+    let unchangeable = live.map_or_default(|live| immutable::immutable_differences(wanted, live));
     unchangeable.iter().any(|field| field.path.ends_with("requests.storage"))
 }
 

@@ -107,7 +107,7 @@ impl Blocked {
 
     /// Returns the whole help, which is empty if there is none.
     pub fn help_message(&self) -> Message {
-        self.help.as_ref().map(Help::message).unwrap_or_default()
+        self.help.as_ref().map_or_default(Help::message)
     }
 
     /// Returns the reason, the facts and the help.

@@ -91,7 +91,7 @@ pub(crate) fn settings_of(stack: &Stack) -> SafeguardSettings {
     SafeguardSettings {
         has_auth: stack.auth.as_ref().is_some_and(|auth| auth.enabled),
         retention: stack.backup.as_ref().map(Backup::store_retention),
-        encrypt_to: stack.backup.as_ref().map(|backup| backup.encrypt_to.clone()).unwrap_or_default(),
+        encrypt_to: stack.backup.as_ref().map_or_default(|backup| backup.encrypt_to.clone()),
         restricted_ports: ports.filter(is_restricted).map(|(name, _)| name.to_owned()).collect(),
     }
 }

@@ -39,7 +39,7 @@ pub fn objects_to_dry_run(desired: &Desired, live: &Live) -> Vec<Object> {
 
 fn is_recreated(live: &Live, object: &Object) -> bool {
     let found = live.object(&object.key);
-    let unchangeable = found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
+    let unchangeable = found.map_or_default(|found| immutable::immutable_differences(object, found));
     unchangeable.iter().any(|field| field.fallback == immutable::UpdateFallback::Recreate)
         || found.is_some_and(|found| immutable::is_recreated_on_adoption(object, found))
 }

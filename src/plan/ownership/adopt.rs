@@ -45,8 +45,7 @@ pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object>
 
 /// Returns the objects that `intent` asks to adopt, plus the objects that an unfinished run was adopting.
 pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
-    let mut adopt =
-        intent.unfinished_run(live).map(|run| run.resolved_intent.adopt.clone()).unwrap_or_default();
+    let mut adopt = intent.unfinished_run(live).map_or_default(|run| run.resolved_intent.adopt.clone());
     resolve(desired, live, intent, &mut adopt);
     adopt
 }
@@ -293,7 +292,7 @@ pub fn origin_facts(found: &Object) -> Vec<Fact> {
 fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
     let describe = |owner: Owner| {
-        let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
+        let time = owner.time.map_or_default(|time| format!(", {time}"));
         format!("{} ({}{time})", owner.manager, owner.operation)
     };
     let managers: Vec<String> = owners.map(describe).collect();
@@ -305,7 +304,7 @@ fn describe_deployment_tool(found: &Object) -> Option<Fact> {
     let helm = || {
         let name = found.annotation("meta.helm.sh/release-name")?;
         let namespace = found.annotation("meta.helm.sh/release-namespace");
-        let place = namespace.map(|namespace| format!("{namespace}/")).unwrap_or_default();
+        let place = namespace.map_or_default(|namespace| format!("{namespace}/"));
         Some(format!("Helm release `{place}{name}`"))
     };
     let what = object_owner::gitops_resource_name(found).or_else(helm)?;

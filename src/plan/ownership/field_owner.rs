@@ -25,7 +25,7 @@ fn other_owners(object: &Object, field: &Path) -> Vec<Owner> {
 /// Returns the fields of an object that the user asked to take, and that the named manager still owns.
 pub fn fields_to_take(live: &Live, resolved_intent: &ResolvedIntent, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
-    let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let owners = found.map_or_default(|live| field::owners(&live.body));
     let is_still_owned = |take: &&Owned| {
         let owner = |owner: &&Owner| owner.manager == take.manager;
         let owns_field = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
@@ -94,7 +94,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let key = &wanted.key;
     let wanted = Some(wanted);
     let Conflict { field, manager } = conflict;
-    let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let owners = live.map_or_default(|live| field::owners(&live.body));
     let shown = |path: &&Path| path.is_shown_as(field);
     let found = owners.iter().filter(|owner| owner.manager == *manager);
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
@@ -117,7 +117,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let contested = Contested {
         object: key.clone(),
         field: field.clone(),
-        path: found.map(|(_, path)| path.keys()).unwrap_or_default(),
+        path: found.map_or_default(|(_, path)| path.keys()),
         yours: shown(wanted),
         theirs: shown(live),
         manager: manager.clone(),

@@ -132,7 +132,7 @@ impl Advice {
 fn as_sentence(step: &Remedy) -> Message {
     match step {
         Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } => {
-            let command = step.command().map(Message::from).unwrap_or_default();
+            let command = step.command().map_or_default(Message::from);
             message!("run {command}, which {purpose}", command, purpose)
         }
         Remedy::Save { purpose, .. } | Remedy::Edit { purpose, .. } => purpose.clone(),

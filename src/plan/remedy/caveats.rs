@@ -86,8 +86,7 @@ pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
 /// Says which writes the plan discards, if it needs `--allow-rollback`.
 pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> Message {
     served::describe_discarded_writes(plan, desired, live)
-        .map(|writes| message!(". It {writes}", writes))
-        .unwrap_or_default()
+        .map_or_default(|writes| message!(". It {writes}", writes))
 }
 
 /// If the intent allows a new CA, lists the alternatives that let clients keep their certificates.

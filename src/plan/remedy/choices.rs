@@ -105,7 +105,7 @@ pub(super) fn advise_with_backup_choices(
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
     }
-    let unread = unread.map(|why| message!(", as {why}", why)).unwrap_or_default();
+    let unread = unread.map_or_default(|why| message!(", as {why}", why));
     let backups = beyond.iter().map(|backup| {
         advise_restoring_snapshot(
             context,
@@ -145,7 +145,7 @@ pub fn missing_writes_caveat(context: PlanContext<'_>) -> String {
     let writes =
         describe_writes_in(&backup_choice::backups_ahead_of_members(context).iter().collect::<Vec<_>>())
             .or(unread);
-    writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
+    writes.map_or_default(|writes| format!(". It may leave out {writes}"))
 }
 
 /// Advises restoring `backup`. `caveat` is appended to the description.

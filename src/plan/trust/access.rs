@@ -133,7 +133,7 @@ pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
         && journal.and_then(Journal::unfinished_restore).is_none()
     {
         let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
-        let recorded = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
+        let recorded = journal.map_or_default(|journal| journal.auth.clone());
         changes.track_others(current, &wanted, &recorded, journal);
     }
     changes
@@ -182,7 +182,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
                 current: &current,
                 recorded: &recorded,
                 delete: &intent.delete,
-                revived: &journal.map(others::revived).unwrap_or_default(),
+                revived: &journal.map_or_default(others::revived),
                 origin,
                 distrusts_passwords: enables && !current.enabled && is_serving,
             };
@@ -211,7 +211,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
 
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
-    let recorded = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
+    let recorded = live.journal.found().map_or_default(Journal::auth_after_restore);
     let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
     let mut changes = Changes::default();
     let compared = AuthComparison {

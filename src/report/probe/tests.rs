@@ -1,5 +1,7 @@
 //! Tests how `probe --from` turns etcdctl's output into a diagnosis and advice.
 
+use std::assert_matches;
+
 use super::*;
 use crate::{
     desired::probe::pod,
@@ -293,11 +295,9 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
         Lookup::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
     let probed = diagnose_for_stack(&planned, &[RESPONSE; 4]);
     assert!(probed.has_passed());
-    assert!(
-        matches!(&probed.notes[..], [note] if note.text().starts_with("TLS with pod shop/app")),
+    assert_matches!(&probed.notes[..], [note] if note.text().starts_with("TLS with pod shop/app"),
         "{:?}",
-        probed.notes
-    );
+        probed.notes);
 }
 
 #[test]
@@ -340,10 +340,7 @@ fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network()
 
     assert_eq!(with_probe_in_shop(&planned, |probing| probing.status.remedy.clone()), None);
     let next = diagnose_for_stack(&planned, &[DROPPED; 4]).next;
-    assert!(
-        matches!(&next, Some(Remedy::Apply { flags, .. }) if flags[0].ends_with(".args@kubectl-replace'")),
-        "{next:?}"
-    );
+    assert_matches!(&next, Some(Remedy::Apply { flags, .. }) if flags[0].ends_with(".args@kubectl-replace'"));
 }
 
 #[test]

@@ -56,7 +56,7 @@ pub fn check_client_path(
     };
     // `failed_read` describes a failed read that might otherwise have revealed a problem at this stage.
     let needs_probe_with = |failed_read: Option<String>| {
-        let failed_read = failed_read.map(|what| format!("; {what}")).unwrap_or_default();
+        let failed_read = failed_read.map_or_default(|what| format!("; {what}"));
         Verdict::not_checked(message!("{how_to_check}{failed_read}", how_to_check, failed_read))
     };
     let needs_probe = || needs_probe_with(None);

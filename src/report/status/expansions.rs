@@ -9,8 +9,7 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
     for pvc in staying.filter_map(|member| member.pvc) {
         let is_too_small = pvc.capacity < Some(desired.stack.storage.size);
         let list = if is_too_small { &mut status.attention } else { &mut status.notes };
-        let fix =
-            pvc.suggest_expansion_fix().map(|fix| message!(". To grow it, {fix}", fix)).unwrap_or_default();
+        let fix = pvc.suggest_expansion_fix().map_or_default(|fix| message!(". To grow it, {fix}", fix));
         list.extend(pvc.describe_pending_expansion().map(|problem| message!("{problem}{fix}", problem, fix)));
     }
 }

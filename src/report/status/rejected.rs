@@ -41,7 +41,7 @@ fn notes_for_matching_rejections(
             1 => "once".to_owned(),
             count => format!("{count} times"),
         };
-        let help = suggest_fix(desired, live, last).map(|help| format!(". {help}")).unwrap_or_default();
+        let help = suggest_fix(desired, live, last).map_or_default(|help| format!(". {help}"));
         format!(
             "TLS with {client} has failed {times} lately; {member} logged at {}: {error}{help}",
             at.strftime("%H:%M:%S")

@@ -132,7 +132,7 @@ fn final_state(Report { outcome, done, left }: Report) -> State {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
+    use std::{assert_matches, time::Duration};
 
     use jiff::Timestamp;
 
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn run_without_a_summary_counts_as_failed() {
-        assert!(matches!(state_after(&[step_start_line()]), State::Failed { step: Some(2), .. }));
+        assert_matches!(state_after(&[step_start_line()]), State::Failed { step: Some(2), .. });
         let first_error =
             r#"{"@level":"error","@message":"the plan cannot be applied","type":"diagnostic"}"#.to_owned();
         let lines = vec!["the plan cannot be applied".to_owned()];

@@ -130,7 +130,7 @@ pub(super) fn validate_backup_section(
             let image = image.unwrap_or_default();
             ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
         });
-    let encrypt_to = encrypt_to.map(|keys| check_public_keys(f, keys)).unwrap_or_default();
+    let encrypt_to = encrypt_to.map_or_default(|keys| check_public_keys(f, keys));
     let bucket = bucket?;
     check_syntax(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |address| {
         address.parse().map(|_: crate::stack::Address| ())

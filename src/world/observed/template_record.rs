@@ -87,7 +87,7 @@ impl TemplateRecord {
     pub fn parse(text: &str) -> Self {
         let is_known = |stored: &Stored| (FIRST_FORMAT..=FORMAT).contains(&stored.format);
         let stored = serde_json::from_str::<Stored>(text).ok().filter(is_known);
-        stored.map(|stored| stored.record).unwrap_or_default()
+        stored.map_or_default(|stored| stored.record)
     }
 
     /// Returns the annotation's value, or `None` if there is nothing to record.

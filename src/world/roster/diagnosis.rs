@@ -497,7 +497,7 @@ impl MemberFacts<'_> {
 
     /// Returns the Events and log lines to show to the user.
     pub(crate) fn clues(&self) -> Vec<Clue> {
-        self.evidence().map(|evidence| evidence.clues(self.pod)).unwrap_or_default()
+        self.evidence().map_or_default(|evidence| evidence.clues(self.pod))
     }
 
     /// Returns the cause of failure found in the member's Events and logs, if any.

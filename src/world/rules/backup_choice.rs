@@ -268,10 +268,8 @@ impl<'a> BackupAssessment<'a> {
         } else {
             backup.describe_as_newest()
         };
-        let whose = self
-            .why_user_must_choose()
-            .map(|_| format!(" of cluster {}", backup.cluster_id))
-            .unwrap_or_default();
+        let whose =
+            self.why_user_must_choose().map_or_default(|_| format!(" of cluster {}", backup.cluster_id));
         let others = self.candidates_not_contained_in(&backup.path);
         let leaves = if others.iter().any(|other| self.are_conflicting(backup, other)) {
             "may leave"

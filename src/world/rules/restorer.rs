@@ -290,7 +290,7 @@ fn pending_progress(pod: &Object) -> Progress {
         return Progress::NeedsHelp(why.clone());
     }
     let why = unscheduled.or_else(|| container_statuses(pod).find_map(container_start_error));
-    Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
+    Progress::Waits(why.map_or_default(|why| format!(" ({why})")))
 }
 
 /// Returns the most informative line of a container's output. Any operating system error is appended, because

@@ -188,7 +188,7 @@ impl Person {
                 return Ok(None);
             }
             let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
-            let help = help.as_ref().map(|help| help.text()).unwrap_or_default();
+            let help = help.as_ref().map_or_default(|help| help.text());
             let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
             let says_to_adopt = help.starts_with("adopt it") || help.contains("adopt its StatefulSet");
             if QUESTIONS.contains(&code.as_str()) {

@@ -1,5 +1,7 @@
 //! Tests single edits, and what their rollback restores and says.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     engine::{execute::StopSignal, observe::Planned},
     plan::{Intent, PlanInputs, Rollback, plan},
@@ -24,7 +26,7 @@ fn rollback_restarts_only_the_member_that_is_down() {
     let began = user.world.read().now;
     let report = user.apply().expect("a report");
 
-    assert!(matches!(report.outcome, Outcome::Stopped { number: 3, .. }), "{report:?}");
+    assert_matches!(report.outcome, Outcome::Stopped { number: 3, .. }, "{report:?}");
     assert!(user.are_all_ready());
     assert!((180..240).contains(&user.world.read().now.duration_since(began).as_secs()));
     assert_eq!(user.deleted_pods(), ["orders-2", "orders-1", "orders-1"]);
@@ -180,7 +182,7 @@ fn no_member_is_stopped_while_a_restarted_one_keeps_crashing_even_without_a_roll
     user.world.let_lead(0);
     user.edit(OLD_VERSION, CRASHES_ONCE_READY);
     let report = user.apply().expect("a report");
-    assert!(matches!(report.outcome, Outcome::Stopped { .. }), "{report:?}");
+    assert_matches!(report.outcome, Outcome::Stopped { .. }, "{report:?}");
     assert!(user.deleted_pods().len() <= 2, "{:?}", user.deleted_pods());
 }
 
@@ -342,7 +344,7 @@ fn resumed_run_stops_no_member_while_one_that_the_first_run_restarted_keeps_cras
     }
     assert!(is_between_crashes(&user));
     let report = user.apply().expect("a report");
-    assert!(matches!(report.outcome, Outcome::Stopped { .. }), "{report:?}");
+    assert_matches!(report.outcome, Outcome::Stopped { .. }, "{report:?}");
     assert_eq!(user.deleted_pods(), ["orders-4"]);
 }
 

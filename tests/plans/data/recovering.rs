@@ -151,7 +151,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
         let mut world = World::bootstrapped();
         change(&mut world);
         world.intent.restore = Some(Restore::Survivors);
-        world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
+        world.plan().blocked.first().map_or_default(|stop| stop.reason.text())
     };
     assert_eq!(refused(&|_| {}), "the cluster has a quorum, so there is nothing to recover");
     let make_unresponsive = |world: &mut World| {

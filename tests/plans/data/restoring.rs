@@ -1,6 +1,8 @@
 //! Plans that replace a cluster's data, either with a snapshot or with the data from before the last
 //! restore (`--restore previous`).
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     desired::{drill_pod, restore_pod, restorer},
     plan::{Action, Plan, Restore},
@@ -68,7 +70,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
     let deletes = |action: &Action| matches!(action, Action::DeletePvc { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
-    assert!(matches!(plan.steps[5].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
+    assert_matches!(plan.steps[5].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]);
 }
 
 #[test]
@@ -163,7 +165,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
         change(world.journal().dormant_clusters.get_mut("data").expect("it is there"));
-        world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
+        world.plan().blocked.first().map_or_default(|stop| stop.reason.text())
     };
     assert_eq!(refused(&|_| {}), "");
     let older = refused(&|earlier| earlier.version = Some("3.5.37".into()));

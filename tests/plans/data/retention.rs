@@ -1,5 +1,7 @@
 //! Plans that change how long backups are kept, and the install's ID in the pods that store backups.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     output::{
         plan_file::{Content, PlanFile, StoredPlan},
@@ -367,8 +369,6 @@ fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
         |plan: &Plan| unknown(plan, &plan.changes[0].key).pointer(&format!("{STORE}/env/0/value")).is_some();
     assert_eq!([is_unknown(&before_journal), is_unknown(&with_journal)], [true, false]);
     assert_eq!(action_hashes(&before_journal.steps), action_hashes(&with_journal.steps));
-    assert!(
-        matches!(&before_journal.steps[0].actions[0], Action::Apply { placeholders, .. } if *placeholders == [Placeholder::Install])
-    );
+    assert_matches!(&before_journal.steps[0].actions[0], Action::Apply { placeholders, .. } if *placeholders == [Placeholder::Install]);
     assert_eq!(with_journal.changes[0].confidence, Confidence::Verified);
 }

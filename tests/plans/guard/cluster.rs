@@ -1,5 +1,7 @@
 //! How the guard handles a full database, expiring certificates, and a changed replica count.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{
         Action,
@@ -66,8 +68,9 @@ fn guard_updates_the_application_secret_when_it_renews_a_user_certificate() {
     let key = desired.names.user_secret(&desired.stack.tls.users[0]);
     guard.world.certificate(&key).not_after = days(3);
     let Some(Task::Repair(_, plan)) = guard.decides(0).task else { panic!("nothing is repaired") };
-    assert!(
-        matches!(plan.steps[0].actions[..], [Action::Issue { .. }, Action::Bind { .. }]),
+    assert_matches!(
+        plan.steps[0].actions[..],
+        [Action::Issue { .. }, Action::Bind { .. }],
         "{:#?}",
         plan.steps
     );

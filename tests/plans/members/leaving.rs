@@ -1,6 +1,8 @@
 //! Plans that remove or replace members: the order of the steps, the allowances they require, and what
 //! blocks them.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
     value::member::{Alarm, Id, Member},
@@ -49,10 +51,10 @@ fn member_is_removed_from_etcd_before_its_pod_is_deleted() {
         id: Some(Id(0xa4)),
         hand_over: vec![0, 1, 2, 3],
     };
-    assert!(matches!(&step.actions[0], Action::Apply { object, .. } if object.key == names.budget()));
+    assert_matches!(&step.actions[0], Action::Apply { object, .. } if object.key == names.budget());
     assert_eq!(step.actions[1], removed);
-    assert!(matches!(&step.actions[2], Action::Apply { object, take, .. }
-        if object.body["spec"]["replicas"] == json!(4) && take.is_empty()));
+    assert_matches!(&step.actions[2], Action::Apply { object, take, .. }
+        if object.body["spec"]["replicas"] == json!(4) && take.is_empty());
     assert_eq!(step.actions[3], Action::ForgetMember { name: "orders-4".into() });
     assert_eq!(step.before, [Precondition::Removable { peer_url: names.peer_url(4) }]);
     assert_eq!(step.after, [Wait::Gone { ordinal: 4 }]);

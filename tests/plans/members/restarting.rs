@@ -1,6 +1,8 @@
 //! Plans that restart members: what triggers a restart, the order of restarts, their downtime, and what
 //! blocks them.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
     value::member::{Alarm, Role::Learner},
@@ -78,7 +80,7 @@ fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_plan_digest() {
     world.intent.restart = true;
     let plan = world.plan();
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
-    assert!(matches!(&plan.steps[0].actions[0], Action::Restart { why: RestartReason::Asked, .. }));
+    assert_matches!(&plan.steps[0].actions[0], Action::Restart { why: RestartReason::Asked, .. });
     assert_eq!(plan.resolved_intent.restart["orders-1"], "pod 1");
     assert_ne!(plan.digest, World::bootstrapped().plan().digest);
     // A pod that was recreated since is restarted all the same.
@@ -225,11 +227,9 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         lock_out(&mut world, ordinals);
         let plan = world.unblocked_plan();
-        assert!(
-            matches!(titles(&plan)[..], [one] if one.contains("not answered since")),
+        assert_matches!(titles(&plan)[..], [one] if one.contains("not answered since"),
             "{:?}",
-            titles(&plan)
-        );
+            titles(&plan));
         assert_eq!(plan.restarts().len(), ordinals.len());
         assert_eq!(!plan.needs().downtime.is_empty(), is_down, "{ordinals:?} of {members}");
     }

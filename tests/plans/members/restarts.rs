@@ -1,5 +1,7 @@
 //! What `status` reports about members that are serving, but have restarted recently.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::Remedy,
     value::member::Alarm,
@@ -98,10 +100,7 @@ fn old_exits_and_exits_during_a_run_are_not_reported() {
 #[test]
 fn more_memory_is_advised_between_two_oom_kills() {
     let remedy = exited(20, LastExit { reason: "OOMKilled".into(), ..third_kill() }).report().remedy;
-    assert!(
-        matches!(&remedy, Some(Remedy::Edit { set, .. }) if set.contains_key("resources.limits.memory")),
-        "{remedy:?}"
-    );
+    assert_matches!(&remedy, Some(Remedy::Edit { set, .. }) if set.contains_key("resources.limits.memory"));
 }
 
 #[test]
@@ -109,7 +108,7 @@ fn raised_memory_limit_is_applied_between_two_oom_kills() {
     let mut world = exited(20, LastExit { reason: "OOMKilled".into(), ..third_kill() });
     world.desired = stack("[resources]\nlimits.memory = '32Gi'");
     let remedy = world.report().remedy;
-    assert!(matches!(remedy, Some(Remedy::Apply { .. })), "{remedy:?}");
+    assert_matches!(remedy, Some(Remedy::Apply { .. }));
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! The checks in `plan` and `status` that a stopped member could start again, and that the other
 //! members could keep a quorum without it.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     output::plan_file::PlanFile,
     plan::{CheckOutcome, Plan, Remedy},
@@ -86,9 +88,7 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
     let report = status(&cut());
     assert_eq!((report.state, report.can_lose), (State::Unhealthy, Some(0)));
     assert_eq!(report.problems.texts(), ["orders-1 and orders-2 cannot reach each other"]);
-    assert!(
-        matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with("reconnect orders-1 and orders-2"))
-    );
+    assert_matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with("reconnect orders-1 and orders-2"));
     let reason =
         "the other members may lose quorum without orders-0: orders-1 and orders-2 cannot reach each other";
     assert_eq!(reasons(&planned(&replacing(cut(), "orders-0"))), [("plan::members_cut", reason)]);
@@ -206,9 +206,7 @@ fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
     let report = status(&world);
     let problem = "is down: pod `orders-1` is held by the finalizer `example.com/hold`";
     assert_eq!(report.members[1].problem.as_deref(), Some(problem));
-    assert!(
-        matches!(report.remedy, Some(Remedy::Kubectl { arguments, .. }) if arguments[2..5] == ["patch", "pod", "orders-1"])
-    );
+    assert_matches!(report.remedy, Some(Remedy::Kubectl { arguments, .. }) if arguments[2..5] == ["patch", "pod", "orders-1"]);
 }
 
 #[test]
@@ -282,7 +280,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
         (vec![("plan::existing_certificate", reason.as_str())], 0)
     );
     assert_eq!((report.state, report.problems), (State::Unknown, Vec::new()));
-    assert!(matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(mismatch)));
+    assert_matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(mismatch));
 }
 
 #[test]
@@ -296,11 +294,9 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     world.live.pvcs = Lookup::Found(world.pods().iter().map(Pvc::of_pod).collect());
     assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
     let report = status(&world);
-    assert!(
-        matches!(&report.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.text().contains("orders-2")),
+    assert_matches!(&report.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.text().contains("orders-2"),
         "{:?}",
-        report.remedy
-    );
+        report.remedy);
     assert_eq!(
         report.attention.texts(),
         ["orders-1 was evicted on 2027-01-15 08:00 UTC: Usage exceeds the limit"]
@@ -332,7 +328,7 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
     assert_eq!(codes(&planned(&world)), ["plan::no_room"]);
     world.intent.restore = None;
     world.classes()[0].expandable = true;
-    assert!(matches!(status(&world).remedy, Some(Remedy::Edit { .. })));
+    assert_matches!(status(&world).remedy, Some(Remedy::Edit { .. }));
 }
 
 #[test]

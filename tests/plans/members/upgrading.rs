@@ -1,6 +1,8 @@
 //! Plans that upgrade or downgrade etcd by a minor version: the steps before and after the rolling
 //! restart, and what blocks the change.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     plan::{Ending, Precondition, action_hashes, adjust_to_live},
     world::observed::{
@@ -192,7 +194,7 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
     let code = |world: &World| {
         let plan = world.plan();
         assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
-        reasons(&plan).first().map(|(code, reason)| format!("{code} {reason}")).unwrap_or_default()
+        reasons(&plan).first().map_or_default(|(code, reason)| format!("{code} {reason}"))
     };
     // The images of the releases in between are unknown.
     let own_image = |runs: &str, wanted: &str| {
@@ -225,7 +227,7 @@ fn in_memory_cluster_cannot_be_downgraded() {
     let file = "[cluster]\nversion = \"3.5.37\"\n[storage]\nkind = \"memory\"\n";
     ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.18"));
     world.desired = adjust_to_live(&stack(file), &world.live);
-    assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("without PVCs")));
+    assert_matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("without PVCs"));
 }
 
 #[test]
@@ -311,7 +313,7 @@ fn upgrade_rollback_cannot_replace_the_last_member_on_the_old_version() {
         world.intent.replace.insert("orders-0".into());
         let plan = world.plan();
         let is_expected = |reason: &str| reason.contains("orders-0 would leave the cluster");
-        assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_expected(reason)), "{:?}", reasons(&plan));
+        assert_matches!(reasons(&plan)[..], [(_, reason)] if is_expected(reason), "{:?}", reasons(&plan));
         // Another old member keeps the upgrade from finishing.
         run(&mut world, "orders-1", old);
         assert_eq!(reasons(&world.plan()), []);

@@ -1,6 +1,8 @@
 //! A recording and a saved plan of a cluster in which one file system needs a remount, and the size of another volume
 //! was refused.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     output::plan_file::PlanFile,
     plan::{Action, Wait},
@@ -26,7 +28,7 @@ fn saved_plan_that_lowers_a_request_before_a_remount_is_read_without_loss() {
     let saved = PlanFile::read(SAVED).unwrap();
     assert_eq!(json!(saved)["content"], serde_json::from_str::<Value>(SAVED).unwrap()["content"]);
     let first = &saved.stored_plan().unwrap().plan.steps[0];
-    assert!(matches!(first.actions[..], [Action::Grow { ordinal: 1, lowers_from: Some(_), .. }]));
+    assert_matches!(first.actions[..], [Action::Grow { ordinal: 1, lowers_from: Some(_), .. }]);
     assert!(
         json!(first)
             .to_string()

@@ -1,6 +1,8 @@
 //! The file format of saved plans: deterministic output, compatibility with older formats, and
 //! rejection of damaged files.
 
+use std::assert_matches;
+
 use etcdctl_stack::{
     output::plan_file::{Content, PlanFile, StoredPlan, Unreadable},
     plan::{Draft, Intent, WarningCode},
@@ -117,17 +119,17 @@ fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     assert_eq!(error(&odd), Unreadable::Newer("one".into()));
     assert!(PlanFile::read(&minor).is_ok(), "a new minor adds keys");
     assert_eq!(error(&unlike), Unreadable::Newer("1.99".into()));
-    assert!(matches!(error(&good.replace("\"etcd-orders\"", "\"etcd-other\"")), Unreadable::Damaged(_)));
+    assert_matches!(error(&good.replace("\"etcd-orders\"", "\"etcd-other\"")), Unreadable::Damaged(_));
     // An editor can correct the hash, but the digest is what approves the plan.
     for digest in ["", "7", &"7f3a91c2".repeat(8)] {
         let forged = edited(|value| value["content"]["plan"]["plan"]["digest"] = json!(digest));
         assert_eq!(error(&forged), Unreadable::Damaged("its digest does not match its plan".into()));
     }
-    assert!(matches!(error(&good[..good.len() / 2]), Unreadable::Damaged(_)));
-    assert!(matches!(error(&edited(|value| value["content"] = json!({}))), Unreadable::Damaged(_)));
+    assert_matches!(error(&good[..good.len() / 2]), Unreadable::Damaged(_));
+    assert_matches!(error(&edited(|value| value["content"] = json!({}))), Unreadable::Damaged(_));
     let json = etcdctl_stack::output::render::json_without_plan("orders.toml", &[]).to_string();
     for other in ["", "[stack]\nname = \"orders\"\n", "{}", "[1]", json.as_str()] {
-        assert!(matches!(error(other), Unreadable::NotAPlan(_)), "{other}");
+        assert_matches!(error(other), Unreadable::NotAPlan(_), "{other}");
     }
 }
 

@@ -1,7 +1,10 @@
 //! Plans that change etcd users and roles. Access is granted before any is revoked, and users and
 //! roles that someone else created are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    assert_matches,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use etcdctl_stack::{
     plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
@@ -138,11 +141,9 @@ fn plan_grants_roles_then_enables_auth_then_restarts_all_members() {
         ]
     );
     assert!(plan.is_applicable() && plan.complete);
-    assert!(
-        matches!(&plan.warning_texts()[..], [only] if only.contains("If `app` uses that API")),
+    assert_matches!(&plan.warning_texts()[..], [only] if only.contains("If `app` uses that API"),
         "{:?}",
-        plan.warnings
-    );
+        plan.warnings);
     let detail =
         "off -> on; all members restart, because etcd does not enforce auth on watches that are already open";
     assert_eq!(shown(&plan).last(), Some(&("auth".into(), Some(Verb::Update), detail.into())));

@@ -130,7 +130,7 @@ fn peer_tls_switch_is_blocked_during_scale_up_or_without_quorum() {
         let mut lost = changed(from, to);
         lost.etcd_state().linearizable = false;
         let stop = lost.plan().into_draft().blocked.into_iter().find(|stop| stop.code == "plan::peer_tls");
-        let help = stop.map(|stop| stop.help_message().text()).unwrap_or_default();
+        let help = stop.map_or_default(|stop| stop.help_message().text());
         assert!(help.contains(advice), "{help}");
     }
 }

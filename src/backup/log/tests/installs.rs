@@ -1,5 +1,7 @@
 //! What is deleted and what is restored when several installs have the same cluster ID.
 
+use std::assert_matches;
+
 use super::choosing::{at, install, snapshot, timeline};
 use crate::{
     backup::{
@@ -113,7 +115,7 @@ fn end_is_chosen_across_the_first_mark_but_not_between_two_installs() {
 
     let shared = catalog(&[saved_by(&own, 2), saved_by(&other, 4)], &[streamed_by(&own, 1, 5)]);
     assert_eq!(Vec::from_iter(shared.timelines[0].bases.iter().map(name)), ["1-2"]);
-    assert!(matches!(shared.end(), Err(Error::Undecided { choices, .. }) if choices.len() == 2));
+    assert_matches!(shared.end(), Err(Error::Undecided { choices, .. }) if choices.len() == 2);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! fixture must be kept permanently.
 
 use std::{
-    fs,
+    assert_matches, fs,
     io::{Read as _, Write as _},
     path::{Path, PathBuf},
 };
@@ -205,5 +205,5 @@ fn change_log_is_not_replayed_onto_a_snapshot_from_another_history() {
     }
     stored.base = dir.path().join("base.db");
     fs::write(&stored.base, bytes).expect("room for it");
-    assert!(matches!(stored.hash(LAST), Err(Error::OtherHistory(_))));
+    assert_matches!(stored.hash(LAST), Err(Error::OtherHistory(_)));
 }

@@ -141,7 +141,7 @@ impl<'a> Writer<'a> {
         self.file.write_all(&page)?;
         self.next_page_id += (length / PAGE_SIZE) as u64;
         // Copy the key, so that the page it was read from can be freed.
-        let first = entries.first().map(|(key, _)| Bytes::copy_from_slice(key)).unwrap_or_default();
+        let first = entries.first().map_or_default(|(key, _)| Bytes::copy_from_slice(key));
         Ok((first, Bytes::copy_from_slice(&id.to_le_bytes())))
     }
 }

@@ -94,7 +94,7 @@ impl ChartPvc {
 /// directory does not have.
 pub async fn is_named_for_deletion(arguments: &Backups, loaded: &StackFile, output: &Output) -> bool {
     let local = match finder(&loaded.checked.stack, None, output).store() {
-        Ok(store) => store.catalog().await.map(|catalog| catalog.snapshots).unwrap_or_default(),
+        Ok(store) => store.catalog().await.map_or_default(|catalog| catalog.snapshots),
         Err(_) => Vec::new(),
     };
     arguments.delete.iter().any(|typed| {

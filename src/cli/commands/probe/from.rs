@@ -96,7 +96,7 @@ pub async fn probe_from_namespace(
         .await
         .map_err(|error| output.report_cluster_error(&error))?;
     let status = &status::status_of(loaded, planned, global, output.now());
-    let pods = planned.observed.live.pods.found().map(Vec::as_slice).unwrap_or_default();
+    let pods = planned.observed.live.pods.found().map_or_default(Vec::as_slice);
     let logged = cluster.reader().logged_request_errors(&desired.names, pods, first_read_at.elapsed()).await;
     let refusals = notes::refused_requests_note(observed, &planned.observed, &logged);
     let probing = Probing {
@@ -119,8 +119,8 @@ pub async fn probe_from_namespace(
     }
     let target = commands::target(loaded, global);
 
-    let node = node.map(|node| format!(", on {node}")).unwrap_or_default();
-    let secret = sender.secret(desired).map(|key| format!(", with Secret {}", key.name)).unwrap_or_default();
+    let node = node.map_or_default(|node| format!(", on {node}"));
+    let secret = sender.secret(desired).map_or_default(|key| format!(", with Secret {}", key.name));
     let from = format!("From a new pod in {namespace}{node}{secret}:");
     output.print_partial_result(&render::probe(&probed, &from, &target, output.stdout_style))?;
     Ok(match (probed.has_failed(), probed.has_passed()) {

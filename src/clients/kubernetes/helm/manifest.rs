@@ -80,7 +80,7 @@ impl Document<'_> {
     fn pod_references(&self) -> BTreeSet<String> {
         let pointers = ["/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
         let spec = pointers.iter().find_map(|pointer| self.body.as_ref()?.pointer(pointer));
-        spec.map(references::of_pod).unwrap_or_default()
+        spec.map_or_default(references::of_pod)
     }
 }
 
@@ -184,7 +184,7 @@ impl<'a> Manifest<'a> {
     /// render them once etcd is disabled. If we removed such an object, the next upgrade would add it again, and
     /// rolling that upgrade back would delete it.
     pub fn shared_objects(&self) -> BTreeSet<String> {
-        let needed = self.etcd_document().map(Document::pod_references).unwrap_or_default();
+        let needed = self.etcd_document().map_or_default(Document::pod_references);
         let taken = self.etcd_objects();
         let listed =
             self.documents.iter().filter(|document| self.is_in_stack_namespace(document)).map(Document::name);
@@ -196,7 +196,7 @@ impl<'a> Manifest<'a> {
     pub fn etcd_objects(&self) -> BTreeSet<String> {
         let names = self.names;
         let subchart = self.subchart();
-        let needed = self.etcd_document().map(Document::pod_references).unwrap_or_default();
+        let needed = self.etcd_document().map_or_default(Document::pod_references);
         let services =
             [names.peer_service(), names.client_service()].map(|key| format!("Service/{}", key.name));
         // The name alone is not enough: an application may own, say, a ConfigMap with etcd's address.

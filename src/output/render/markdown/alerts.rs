@@ -223,7 +223,7 @@ fn format_diagnostic(diagnostic: &Value) -> String {
 
 /// Renders a status update for a plan: an optional sentence, followed by output lines in a code block.
 pub fn status_update(detail: Option<&str>, lines: &[String], max_items: MaxItems) -> String {
-    let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
+    let detail = detail.map_or_default(|detail| format!("{}\n\n", words(detail)));
     let shown: Vec<String> = lines.iter().map(|line| truncate_chars(line, 400)).collect();
     let shown = truncate_list(shown, max_items);
     let seen = if shown.is_empty() { String::new() } else { format!("{}\n", fenced_block("text", &shown)) };

@@ -48,7 +48,7 @@ impl ComparablePlan {
             names[1] = stored.plan.namespace.clone();
             names[2] = stored.plan.stack.clone();
         }
-        let unmasked = saved.stored_plan().map(|stored| unmasked_values(&stored.plan)).unwrap_or_default();
+        let unmasked = saved.stored_plan().map_or_default(|stored| unmasked_values(&stored.plan));
         let normalized = PlanWithStatus { saved: &saved, news: plan_with_status.news.clone() };
         let page = render_to_fit(
             &Page {

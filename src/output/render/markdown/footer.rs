@@ -65,7 +65,7 @@ fn label_without_digest(plan: &Plan) -> String {
 /// Formats the head and base commits, for example `for 41d9e0a on base 9be2f10`.
 pub fn format_commits(links: &Links<'_>) -> Option<String> {
     let commit = |id: &str| code(&id.chars().take(SHORT_COMMIT_LENGTH).collect::<String>());
-    let base = links.base.map(|base| format!("{ON_BASE}{}", commit(base))).unwrap_or_default();
+    let base = links.base.map_or_default(|base| format!("{ON_BASE}{}", commit(base)));
     links.head.map(|head| format!("for {}{base}", commit(head)))
 }
 

@@ -289,7 +289,7 @@ fn list_stacks(group: &[&PlanWithStatus<'_>]) -> String {
         let is_unique = |name: &str| stacks.iter().filter(|other| other.name() == name).count() == 1;
         let names =
             stacks.iter().map(|saved| code(if is_unique(saved.name()) { saved.name() } else { &saved.file }));
-        let context = context.map(|context| format!("in {}: ", code(context))).unwrap_or_default();
+        let context = context.map_or_default(|context| format!("in {}: ", code(context)));
         format!("- {context}{}\n", names.collect::<Vec<_>>().join(", "))
     };
     contexts.into_iter().map(line).collect::<String>() + "\n"

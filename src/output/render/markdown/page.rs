@@ -167,8 +167,7 @@ impl Page<'_> {
             Some(Ending::Destroy | Ending::Release) => String::new(),
             None => format!(": {objects} and {voters} match {file}"),
         };
-        let about =
-            footer::format_commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
+        let about = footer::format_commits(self.links).map_or_default(|commits| format!(" ({commits})"));
         let subject = headline::subject(self.plan_with_status.saved);
         let outcome = headline::status_and_counts(self.plan_with_status);
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
@@ -298,7 +297,7 @@ fn cost_section(plan: &Plan, style: AlertStyle) -> String {
     } else {
         alert
     };
-    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(rollback.describe()))).unwrap_or_default()
+    costs + &plan.rollback.map_or_default(|rollback| format!("{}.\n\n", words(rollback.describe())))
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {

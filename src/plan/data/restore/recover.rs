@@ -194,7 +194,7 @@ fn check_recovery_is_needed(
             format!("bring their pods back: once {} of them run", quorum(count)),
         ),
     };
-    let stranded = unreachable_volume_help(&left).map(|how| format!(". {how}")).unwrap_or_default();
+    let stranded = unreachable_volume_help(&left).map_or_default(|how| format!(". {how}"));
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 

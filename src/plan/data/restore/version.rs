@@ -35,7 +35,7 @@ pub(super) fn version_for_data(
     live: &Live,
     etcd_state: Option<&EtcdState>,
 ) -> Option<Version> {
-    let reported = etcd_state.map(EtcdState::versions).unwrap_or_default();
+    let reported = etcd_state.map_or_default(EtcdState::versions);
     let replaced = version_of_replaced_data(desired, live);
     let configured = configured_version(desired, live);
     let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);

@@ -105,7 +105,7 @@ impl Move for Recreate {
             }
             Recreate::KeepingPods => state.recreate.is_due = false,
             Recreate::CreateMissing(replicas) => {
-                let pods = state.recreate.gone.take().map(|gone| gone.pods).unwrap_or_default();
+                let pods = state.recreate.gone.take().map_or_default(|gone| gone.pods);
                 let missing = (0..*replicas).filter(|ordinal| !pods.contains(ordinal));
                 missing.for_each(|ordinal| mark_pod_created(state, ordinal));
                 state.replicas = *replicas;
@@ -165,7 +165,7 @@ fn scale_up_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
 fn recreate_stateful_set_step(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
     let key = inputs.desired.names.stateful_set();
     let replicas = before.replicas;
-    let what = inputs.recreated.get(&key).map(|recreated| recreated.what.clone()).unwrap_or_default();
+    let what = inputs.recreated.get(&key).map_or_default(|recreated| recreated.what.clone());
     let title = match inputs.adopting.get(&key) {
         Some(from) => {
             format!(
@@ -188,7 +188,7 @@ fn recreate_stateful_set_step(inputs: &Inputs<'_>, before: &State, after: &State
 
 fn create_missing_stateful_set_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
-    let pods = before.recreate.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
+    let pods = before.recreate.gone.as_ref().map_or_default(|gone| gone.pods.clone());
     let missing: Vec<usize> = (0..replicas).filter(|ordinal| !pods.contains(ordinal)).collect();
     let back: Vec<usize> =
         missing.iter().copied().filter(|ordinal| should_wait_for(before, *ordinal)).collect();

@@ -70,12 +70,11 @@ impl Move for Resize {
         let size = inputs.desired.stack.storage.size;
         let pvc = inputs.roster.at(ordinal).and_then(|member| member.pvc);
         let has = pvc.and_then(|pvc| pvc.requested.filter(|asked| *asked < size).or(pvc.capacity));
-        let from = has.map(|has| format!("{has} -> ")).unwrap_or_default();
+        let from = has.map_or_default(|has| format!("{has} -> "));
         let uid = pvc_uid(inputs, ordinal);
         let lowers_from = pvc.and_then(|pvc| request_to_lower(inputs.live, pvc, size));
-        let instead = lowers_from
-            .map(|request| format!(", instead of the {request} that it requests,"))
-            .unwrap_or_default();
+        let instead =
+            lowers_from.map_or_default(|request| format!(", instead of the {request} that it requests,"));
         let (what, wait) = if before.rollout.remounting.contains(&ordinal) {
             ("only its file system has yet to grow", Wait::Expanded { ordinal, size })
         } else {

@@ -201,7 +201,7 @@ fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
 
 fn delete_stateful_set_step(inputs: &Inputs<'_>) -> Step {
     let key = inputs.desired.names.stateful_set();
-    let what = inputs.recreated.get(&key).map(|recreated| recreated.what.as_str()).unwrap_or_default();
+    let what = inputs.recreated.get(&key).map_or_default(|recreated| recreated.what.as_str());
     let title = format!("delete {key}, to create it again: {what}");
     let unchanged = no_new_foreign_fields(inputs, &key);
     Step::new(title, vec![Action::Orphan { uid: uid(inputs, &key), key, replicas: 0 }]).requires([unchanged])

@@ -1,7 +1,10 @@
 //! Tests the order of moves in specific scenarios, and checks invariants across combinations of resizing, replacing
 //! and restarting members.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    assert_matches,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use super::*;
 use crate::value::member::quorum;
@@ -254,7 +257,7 @@ fn deletions_follow_a_snapshot_and_members_join_on_empty_volumes() {
         assert!(!is_destructive || !before.snapshot.is_owed(), "{next_move:?} of {before:#?}");
         for joins in after.members.keys().filter(|ordinal| !before.members.contains_key(ordinal)) {
             let pvc = before.pvcs.get(joins);
-            assert!(matches!(pvc, None | Some(Volume::Fresh)), "{next_move:?} of {before:#?}");
+            assert_matches!(pvc, None | Some(Volume::Fresh), "{next_move:?} of {before:#?}");
         }
     }
 }

@@ -120,7 +120,7 @@ impl<'a> ParentValues<'a> {
 
     /// Returns a line that ends with the advice `compare`, or nothing if the values were checked on this version.
     fn unchecked_version_note(&self, compare: &Message) -> Message {
-        self.last_checked.map_or_else(Message::default, |(major, minor)| {
+        self.last_checked.map_or_default(|(major, minor)| {
             message!(
                 "\nThese values were last checked on version {major}.{minor} of the chart. {compare}",
                 major,
@@ -232,7 +232,7 @@ pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: O
 }
 
 fn format_switch_suffix(switch: Option<&str>) -> String {
-    switch.map(|key| format!(" (with `{key}`)")).unwrap_or_default()
+    switch.map_or_default(|key| format!(" (with `{key}`)"))
 }
 
 fn address_warning(desired: &Desired, observed: &Observed) -> String {

@@ -129,6 +129,8 @@ pub fn describe_wal_on_other_volume(etcd: &Value, pvc_template: Option<&str>) ->
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -138,10 +140,8 @@ mod tests {
         let mut options: Options =
             given.map(|(name, value)| (name.to_owned(), (value.to_owned(), String::new()))).into();
         let lost = take_script_settings(&mut options);
-        assert!(
-            matches!(lost.as_slice(), [only] if only.starts_with("ETCD_DISASTER_RECOVERY: ")),
-            "{lost:?}"
-        );
+        assert_matches!(lost.as_slice(), [only] if only.starts_with("ETCD_DISASTER_RECOVERY: "),
+            "{lost:?}");
         assert_eq!(Vec::from_iter(options.keys()), ["cors"]);
     }
 }

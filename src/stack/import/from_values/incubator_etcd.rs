@@ -88,7 +88,7 @@ fn convert_extra_env(values: &mut Transfer) {
 
 fn convert_image(values: &mut Transfer) {
     let from = ["image.repository", "image.tag"];
-    let [repository, tag] = from.map(|path| values.take(path).map(|value| text(&value)).unwrap_or_default());
+    let [repository, tag] = from.map(|path| values.take(path).map_or_default(|value| text(&value)));
     image::choose(values, &repository, &tag, from);
 }
 

@@ -42,12 +42,12 @@ pub const CHART: Chart = Chart {
 };
 
 fn copy_preamble(values: &mut Transfer) {
-    let preamble = values.take("preamble").map(|preamble| text(&preamble)).unwrap_or_default();
+    let preamble = values.take("preamble").map_or_default(|preamble| text(&preamble));
     values.draft.head.extend(preamble.lines().map(str::to_owned));
 }
 
 fn convert_image(values: &mut Transfer) {
-    let image = values.take("image").map(|image| text(&image)).unwrap_or_default();
+    let image = values.take("image").map_or_default(|image| text(&image));
     let (repository, tag) = image::split_repository_and_tag(&image);
     image::choose(values, repository, tag, ["image", "image"]);
 }

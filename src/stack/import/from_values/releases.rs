@@ -162,7 +162,7 @@ fn merge_into_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Rele
     parts().flat_map(|part| &part.values).for_each(|later| merge(&mut values, later.clone()));
     parts().flat_map(|part| &part.settings).for_each(|(path, value)| path.set(&mut values, value.clone()));
     let resource = parts().find(|part| !part.kind.is_empty());
-    let id = resource.map(|resource| resource.name.clone()).unwrap_or_default();
+    let id = resource.map_or_default(|resource| resource.name.clone());
     let chart = parts().map(|part| &part.chart).find(|chart| !chart.is_empty()).unwrap_or(&id).clone();
     let is_used = |(file, _): &(usize, &ValuesFile)| {
         group.is_empty()

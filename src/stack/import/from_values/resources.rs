@@ -263,7 +263,7 @@ pub fn are_equal_or_unset(left: &str, right: &str) -> bool {
 /// Returns the first of `paths` that is set, as text. Empty if none is set.
 fn first_text_at_paths(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
-    value.map(text).unwrap_or_default()
+    value.map_or_default(text)
 }
 
 /// Iterates over a list's non-null items. Any other value is treated as a single item, so that it is not

@@ -276,8 +276,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
             ));
         }
         let wrapper = path.parents().filter(|parent| parent.depth() > 0).max_by_key(ValuePath::depth);
-        let nest =
-            wrapper.map(|wrapper| format!(" {}.", refusal::nesting_help(&wrapper))).unwrap_or_default();
+        let nest = wrapper.map_or_default(|wrapper| format!(" {}.", refusal::nesting_help(&wrapper)));
         notes.push(message!(
             "A parent chart may have its own defaults for etcd. If those defaults are missing from this \
              stack file, {save}.{nest}",

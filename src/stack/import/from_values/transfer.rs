@@ -126,7 +126,7 @@ impl Transfer {
     }
 
     fn stack_section_value(&self, key: &str) -> String {
-        self.draft.get("stack", key).map(|row| row.value.trim_matches('"').to_owned()).unwrap_or_default()
+        self.draft.get("stack", key).map_or_default(|row| row.value.trim_matches('"').to_owned())
     }
 
     /// Returns true if the user set a non-empty value at `path` and it has not been consumed yet.

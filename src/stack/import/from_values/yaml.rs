@@ -83,7 +83,7 @@ fn syntax_error(error: &serde_saphyr::Error) -> UnusableValues {
 /// Explains which limit the YAML exceeds. Returns `None` if `error` has another cause.
 fn limit_error(error: &serde_saphyr::Error) -> Option<UnusableValues> {
     let exceeded = limit::yaml::exceeded_limit(error)?;
-    let line = error.location().map(|place| format!(", at line {}", place.line())).unwrap_or_default();
+    let line = error.location().map_or_default(|place| format!(", at line {}", place.line()));
     let help =
         "copy only etcd's values, or the resource that contains them, to a new file, and pass that file";
     Some(UnusableValues::new(format!("{exceeded}{line}"), help))

@@ -48,7 +48,7 @@ impl<'a> Approver<'a> {
             }
         }
         for (stack, planned) in ready {
-            let shown = planned.outline().digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
+            let shown = planned.outline().digest.as_ref().map_or_default(|digest| digest.0.clone());
             let terms = if self.arguments.how.auto_approve {
                 Terms::Any { shown, subject: stack_and_cluster_hash(planned.loaded, planned.outline()) }
             } else {

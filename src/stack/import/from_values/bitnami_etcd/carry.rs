@@ -55,7 +55,7 @@ pub fn version(values: &mut Transfer) {
             unknown.join(", ")
         ));
     }
-    let tag = values.take("image.tag").map(|tag| text(&tag)).unwrap_or_default();
+    let tag = values.take("image.tag").map_or_default(|tag| text(&tag));
     image::choose(values, "", &tag, ["", "image.tag"]);
 }
 
