@@ -1,6 +1,6 @@
 //! Reads private keys in the PKCS#8, PKCS#1 and SEC1 formats.
 
-use rcgen::KeyPair;
+use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256, PKCS_ECDSA_P384_SHA384, PKCS_ED25519, PKCS_RSA_SHA256};
 use rustls_pki_types::{
     PrivateKeyDer,
     pem::{self, PemObject},
@@ -22,7 +22,13 @@ pub(super) fn parse_private_key(pem: &[u8]) -> Result<KeyPair, Error> {
         pem::Error::NoItemsFound => Error::NoKey,
         _ => Error::NotKey(MALFORMED_PEM.to_owned()),
     })?;
-    KeyPair::try_from(&key).map_err(|error| Error::NotKey(error.to_string()))
+    let key = KeyPair::try_from(&key).map_err(|error| Error::NotKey(error.to_string()))?;
+    // `rcgen` also signs with P-521 and ML-DSA, but `x509-parser` cannot verify those signatures.
+    let verifiable = [&PKCS_RSA_SHA256, &PKCS_ECDSA_P256_SHA256, &PKCS_ECDSA_P384_SHA384, &PKCS_ED25519];
+    if !verifiable.contains(&key.algorithm()) {
+        return Err(Error::NotKey("only RSA, ECDSA P-256 and P-384, and Ed25519 are supported".to_owned()));
+    }
+    Ok(key)
 }
 
 /// Returns true if the key pair and the certificate have the same public key.

@@ -195,7 +195,6 @@ fn imported_cas_can_sign_with_rsa_ecdsa_and_ed25519_keys() {
         ("imported RSA", include_str!("fixtures/rsa.crt"), include_str!("fixtures/rsa-pkcs1.key")),
         ("imported P-256", include_str!("fixtures/p256.crt"), include_str!("fixtures/p256-sec1.key")),
         ("imported P-384", include_str!("fixtures/p384.crt"), include_str!("fixtures/p384-sec1.key")),
-        ("imported P-521", include_str!("fixtures/p521.crt"), include_str!("fixtures/p521-sec1.key")),
         ("imported Ed25519", include_str!("fixtures/ed25519.crt"), include_str!("fixtures/ed25519.key")),
     ] {
         let imported = Pair { certificate_pem: certificate_pem.to_owned(), key_pem: key_pem.to_owned() };
@@ -215,6 +214,7 @@ fn each_unreadable_input_has_its_own_error() {
     assert_eq!(with_key(&pair.certificate_pem), Err(Error::NoKey));
     let encrypted = "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n";
     assert_eq!(with_key(encrypted), Err(Error::EncryptedKey));
+    assert_matches!(with_key(include_str!("fixtures/p521-sec1.key")), Err(Error::NotKey(_)));
     let broken = b"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
     assert_matches!(facts(broken, None, None), Err(Error::NotCertificate(_)));
     assert_matches!(with_key(&pair.key_pem.replace('M', "N")), Err(Error::NotKey(_)));
