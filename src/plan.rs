@@ -129,6 +129,7 @@ pub use model::source::{ChangeSource, FieldChange};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode, WhyNoConsent};
 pub use objects::adjust::adjust_to_live;
+pub(crate) use objects::adjust::has_settings_of;
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::objects_to_dry_run;
 pub use objects::immutable::never_changes;

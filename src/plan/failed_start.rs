@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
-use super::{Code, Draft, WarningCode};
+use super::{Code, Draft, WarningCode, objects::adjust::has_settings_of};
 use crate::{
-    desired::{Desired, TEMPLATE_RECORD, parse_applied_stack},
+    desired::{Desired, TEMPLATE_RECORD},
     value::{
         canonical::sha256,
         command::Command,
@@ -97,9 +97,8 @@ impl<'a> FailedStart<'a> {
     /// them, for example because it has yet to recreate the StatefulSet.
     fn has_tried_this_file(&self) -> bool {
         let run = self.live.journal.found().and_then(Journal::unfinished).filter(|run| run.steps.done > 0);
-        let stack = run.and_then(|run| parse_applied_stack(&run.stack));
         let current = self.live.object(&self.desired.stateful_set.key).and_then(|set| set.update_revision());
-        stack.is_some_and(|stack| json!(stack) == json!(self.desired.stack))
+        run.is_some_and(|run| has_settings_of(&run.stack, self.desired, self.live))
             && !self.is_file_reverted()
             && self.pods.iter().all(|(_, pod)| pod.revision.as_deref() == current)
     }

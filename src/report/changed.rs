@@ -6,17 +6,13 @@ use serde_json::Value;
 
 use super::{path::Changed, short_name};
 use crate::{
-    desired::{Desired, desired},
+    desired::Desired,
     plan::{self, Drift, applications::foreign_policies},
-    stack::parse_and_check,
     value::{
         field,
         object::{Named, ObjectKey},
     },
-    world::{
-        observed::{Live, Observed, journal::RunRecord},
-        roster::Roster,
-    },
+    world::{observed::Observed, roster::Roster},
 };
 
 const MAX_CHANGES: usize = 5;
@@ -34,22 +30,12 @@ pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize
     let drift = plan::drift(desired, observed, since);
     // An unapplied edit to the stack file looks like a field that someone removed. If the file has changed, count
     // only the changes that others certainly made.
-    let count = if has_applied_current_file(desired, &observed.live, run) {
+    let count = if plan::has_settings_of(&run.stack, desired, &observed.live) {
         drift.count()
     } else {
         drift.by_others()
     };
     Some((drift, count))
-}
-
-/// Returns true if `run` applied the current version of the stack file.
-fn has_applied_current_file(wanted: &Desired, live: &Live, run: &RunRecord) -> bool {
-    let applied = parse_and_check("applied", &run.stack);
-    // Compare as JSON, which omits the location of the stack file.
-    let wanted = serde_json::json!(wanted.stack);
-    applied.is_ok_and(|checked| {
-        serde_json::json!(plan::adjust_to_live(&desired(&checked.stack), live).stack) == wanted
-    })
 }
 
 /// Returns the latest changes from these sources: drift, Secrets, foreign NetworkPolicies, the last run, pods and

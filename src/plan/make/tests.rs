@@ -7,7 +7,7 @@ use crate::{
     desired::Desired,
     plan::{
         Check, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
-        adjust_to_live, helm, plan, predict, reads, removed,
+        adjust_to_live, has_settings_of, helm, plan, predict, reads, removed,
     },
     quickstart,
     value::canonical::sha256,
@@ -188,6 +188,15 @@ fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
     };
     journal.history.insert(0, serde_json::from_value(failed).unwrap());
     assert!(!is_granted(&scene));
+}
+
+#[test]
+fn file_without_a_version_matches_members_that_run_an_earlier_default() {
+    let Scene { desired, observed, .. } = Scene::new("");
+    assert!(desired.stack.version < quickstart::desired("").stack.version);
+    let matches = |more: &str| has_settings_of(&quickstart::stack_file(more), &desired, &observed.live);
+    assert!(matches(""));
+    assert!(!matches("[etcd]\nlog_level = 'warn'"));
 }
 
 fn unchecked(plan: &Plan, name: &str) -> Option<String> {

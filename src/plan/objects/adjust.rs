@@ -2,7 +2,7 @@
 
 use std::{cell::LazyCell, collections::BTreeSet};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{limit_ranges, plaintext_stage, quantities, size::with_live_size, versions};
 use crate::{
@@ -39,6 +39,15 @@ pub fn adjust_to_live(desired: &Desired, live: &Live) -> Desired {
         None => wanted,
     };
     with_live_fields(Desired { later_versions, postpones_peer_tls, ..kept }, live)
+}
+
+/// Returns true if the stored stack file `text` has the settings of `adjusted`, which [`adjust_to_live`] returned.
+/// The file is adjusted too, because it may omit a setting whose default differs from what is running.
+pub(crate) fn has_settings_of(text: &str, adjusted: &Desired, live: &Live) -> bool {
+    // JSON omits the location of the stack file.
+    desired::parse_applied_stack(text).is_some_and(|stack| {
+        json!(adjust_to_live(&desired::desired(&stack), live).stack) == json!(adjusted.stack)
+    })
 }
 
 /// Predicts what [`adjust_to_live`] will return when an upgrade reaches the later `version`. Assumes that the members
