@@ -22,10 +22,16 @@ const MATCH_BYTES: usize = 12;
 /// Secrets shorter than this are not redacted, because they could occur in any message by chance.
 const MIN_SECRET_BYTES: usize = 4;
 
-/// Redacts quoted objects and the logins of URLs from a server message. If the request contained a Secret,
+/// Redacts quoted objects, diffs and the logins of URLs from a server message. If the request contained a Secret,
 /// also redacts its values.
 pub fn redact_values(text: &str, sent: &Content<'_>) -> String {
-    without_logins(&redact_secrets(&redact_objects(text), &secret_values(sent)))
+    without_logins(&redact_secrets(&redact_objects(&redact_diff(text)), &secret_values(sent)))
+}
+
+/// Redacts a unified diff, with which the server explains a refused update of a pod. Its lines are cut from the middle
+/// of an object, so they need not be between braces.
+fn redact_diff(text: &str) -> String {
+    text.split_once("\n@@ ").map_or_else(|| text.to_owned(), |(before, _)| format!("{before} {NOT_SHOWN}"))
 }
 
 /// Redacts the text between braces if it contains a string. If the closing brace was truncated, redacts the rest of
@@ -147,6 +153,7 @@ mod tests {
                 "expected map[string]interface{}, `^[a-z]{1,63}$`",
                 "expected map[string]interface{}, `^[a-z]{1,63}$`",
             ),
+            ("may not change\n@@ -7,3 +7,3 @@\n \"--token=a\",\n-\"b\"", "may not change (not shown)"),
             ("}, \"späte\" Worte", "}, \"späte\" Worte"),
         ];
         for (text, expected) in table {
