@@ -46,11 +46,7 @@ async fn omitting_a_field_from_an_apply_resets_it_except_for_cluster_ip() {
     let [set, peer, _] = applied(&space.stack()).await;
     let table = [
         (&set, "/spec/replicas", json!(1)),
-        (
-            &set,
-            "/spec/updateStrategy",
-            json!({ "type": "RollingUpdate", "rollingUpdate": { "partition": 0 } }),
-        ),
+        (&set, "/spec/updateStrategy/type", json!("RollingUpdate")),
         (&set, "/spec/template/spec/enableServiceLinks", Value::Null),
         (&set, "/spec/template/spec/terminationGracePeriodSeconds", json!(30)),
         (&set, "/spec/template/spec/containers/0/terminationMessagePolicy", json!("File")),

@@ -59,20 +59,25 @@ async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it(
     let storage = "spec.volumeClaimTemplates[data].spec.resources.requests.storage";
     assert_eq!((change.verb, paths), (Verb::Recreate, vec![storage]));
 
-    // Otherwise the server refuses the change. It names the field only since Kubernetes 1.37.
+    // Otherwise the server refuses the change.
     let made = reader.object(&key).await.found().cloned().expect("it is there");
     let set = with_replicas(&larger.stateful_set, 0);
     let error = refused(writer.apply(&set, &same(&made)).await);
-    assert!(error.to_string().contains("updates to statefulset spec for fields other than"), "{error}");
+    assert_refuses_field(&error, "spec.volumeClaimTemplates");
     // Without a change, it is not recreated.
     let (_, plan) = planned(&reader, &space.stack()).await;
     assert!(plan.changes.iter().all(|change| change.key != key), "{:?}", plan.changes);
 }
 
-/// The server has the same error for every field, but the plan names the field.
+/// Before Kubernetes 1.37, the server only says that something in a StatefulSet's `spec` is immutable.
+#[track_caller]
+fn assert_refuses_field(error: &Error, path: &str) {
+    assert_matches!(error, Error::Invalid { fields, .. } if *fields == ["spec"] || *fields == [path]);
+}
+
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn plan_names_the_immutable_field_that_the_api_server_error_omits() {
+async fn plan_names_the_immutable_field_that_the_api_server_refuses() {
     let space = Space::new("never");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();
@@ -86,9 +91,7 @@ async fn plan_names_the_immutable_field_that_the_api_server_error_omits() {
         let mut other = wanted.clone();
         other.stateful_set.body["spec"][field] = value;
         let error = refused(writer.apply(&with_replicas(&other.stateful_set, 0), &same(&made)).await);
-        let Error::Invalid { message, fields } = &error else { panic!("{field}: {error:?}") };
-        assert_eq!(*fields, ["spec"], "{message}");
-        assert!(!message.contains(&format!("'{field}'")), "{message}");
+        assert_refuses_field(&error, &format!("spec.{field}"));
 
         let (_, plan) = planned(&reader, &other).await;
         let stops = plan.blocked.iter().any(|blocked| {

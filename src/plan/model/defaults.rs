@@ -5,7 +5,7 @@
 //! kind. `tests/kubernetes_api/defaults.rs` generates the file.
 //!
 //! ```text
-//! 1.36  StatefulSet  spec.template.spec.containers[].terminationMessagePath  "/dev/termination-log"
+//! 1.37  StatefulSet  spec.template.spec.containers[].terminationMessagePath  "/dev/termination-log"
 //! ```
 
 use std::{collections::BTreeMap, sync::LazyLock};

@@ -4,8 +4,8 @@ package main
 import (
 	"os"
 
-	controller "github.com/argoproj/argo-cd/v2/cmd/argocd-application-controller/commands"
-	repositories "github.com/argoproj/argo-cd/v2/cmd/argocd-repo-server/commands"
+	controller "github.com/argoproj/argo-cd/v3/cmd/argocd-application-controller/commands"
+	repositories "github.com/argoproj/argo-cd/v3/cmd/argocd-repo-server/commands"
 	"github.com/spf13/cobra"
 )
 
