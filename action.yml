@@ -115,7 +115,7 @@ runs:
         echo "code=$code" >> "$GITHUB_OUTPUT"
     # GitHub Enterprise Server, whose API is at /api/v3, only supports v3 of this action. And github.com
     # fails every job that names v3, even in a step that is skipped.
-    - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+    - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
       if: (!steps.check.outputs.empty) && !endsWith(github.api_url, '/api/v3') && inputs.command == 'plan'
       id: upload
       with:
@@ -199,7 +199,7 @@ runs:
         echo "::$token::"
         exit "$failed"
     # Plans for forks are made from these files: commit them to state/ with your next change.
-    - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+    - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
       if: always() && !endsWith(github.api_url, '/api/v3') && inputs.command == 'apply'
       with:
         name: state

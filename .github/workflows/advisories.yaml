@@ -1,5 +1,5 @@
-# Fails if a dependency has a known vulnerability or is no longer maintained. Not part of CI, because
-# the answer changes without a commit.
+# Fails if a dependency has a known vulnerability or is no longer maintained, or if etcd has a newer patch
+# release than the tool knows. Not part of CI, because the answers change without a commit.
 name: Advisories
 
 on:
@@ -18,5 +18,15 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: cargo install --locked --debug cargo-deny --version 0.20.2
-      - run: cargo deny check advisories
+      - uses: ./.github/actions/tools
+      - run: tests/lint advisories
+
+  etcd:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - run: tools/etcd-versions check

@@ -17,6 +17,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/tools
       - run: kind create cluster --config tests/kind.yaml --wait 5m
       - run: kubectl wait nodes --all --for=condition=Ready --timeout=5m
       - run: make demo "KUBECONFIG=$HOME/.kube/config"

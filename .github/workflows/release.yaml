@@ -43,6 +43,9 @@ jobs:
           rust=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
           rustup toolchain install "$rust" --profile minimal
           rustup default "$rust"
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with:
+          python-version-file: .python-version
       - name: Install QEMU, to run the arm64 binary
         if: runner.os == 'Linux'
         run: sudo apt-get update -qq && sudo apt-get install -y -qq qemu-user-static
@@ -149,6 +152,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/tools
       - name: Build the manual
         run: tools/manual "$RUNNER_TEMP/manual" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
       - name: Replace the branch gh-pages with it

@@ -22,7 +22,7 @@ variables:
   TOOL_SHA256: "SHA256-OF-x86_64-unknown-linux-musl"
 
 .tool:
-  image: buildpack-deps:bookworm-curl
+  image: buildpack-deps:trixie-curl
   before_script: &prepare
     - |
       # A link could lead to the credentials, which would then be printed or uploaded.
@@ -45,7 +45,7 @@ plan:
   extends: .tool
   stage: plan
   # Has Git.
-  image: buildpack-deps:bookworm-scm
+  image: buildpack-deps:trixie-scm
   # The plans of all merge requests run on one branch, and must not cancel each other.
   interruptible: false
   variables:

@@ -94,6 +94,22 @@ fn release_manifests_list_every_archive_checksum_and_have_no_placeholders() {
 }
 
 #[test]
+fn newer_patch_release_of_etcd_fails_the_weekly_check() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let check = |published: &str| {
+        let go =
+            format!("go() {{ echo 'go.etcd.io/etcd/server/v3 v3.5.0 v3.6.0 {published}'; }}; export -f go");
+        shell(dir.path(), &format!(r#"{go}; "$PROJECT/tools/etcd-versions" check"#)).status.success()
+    };
+    assert!(check("v3.7.0 v3.7.100-rc.0 v3.8.0"));
+    for minor in Version::MINORS {
+        assert!(!check(&format!("v3.7.0 v3.{minor}.100")), "3.{minor}");
+    }
+    assert!(!check(""), "the list has no release of 3.7");
+    assert!(crate::read(".github/workflows/advisories.yaml").contains("run: tools/etcd-versions check"));
+}
+
+#[test]
 fn missing_default_etcd_image_blocks_publishing_a_release() {
     let dir = tempfile::tempdir().expect("a folder");
     let check = |missing: &str| {
