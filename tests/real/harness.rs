@@ -5,6 +5,7 @@ pub mod argo_cd;
 pub mod audit;
 pub mod changing;
 pub mod cleaning;
+pub mod codes;
 pub mod database;
 pub mod ext4;
 pub mod flux;

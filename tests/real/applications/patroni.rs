@@ -51,7 +51,7 @@ fn soak_patroni_accepts_inserts_without_failover_during_etcd_maintenance() {
             "[cluster]\nmembers = {members}\nversion = '{version}'\n[placement]\nnodes = 'preferred'\n{user}{rest}"
         )
     };
-    let place = Place::applied("pg", &file(3, "3.6.16", ""));
+    let place = Place::applied("pg", &file(3, "3.6.18", ""));
     shop.runs("one", node("one"));
     let primary = shop.ip_of("one");
     let sql = |text: &str| {
@@ -76,7 +76,7 @@ fn soak_patroni_accepts_inserts_without_failover_during_etcd_maintenance() {
         place.apply(&["--restart"]);
         let renewing = "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n";
         for (members, version, rest) in
-            [(5, "3.6.16", ""), (3, "3.6.16", ""), (3, "3.7.3", ""), (3, "3.7.3", renewing)]
+            [(5, "3.6.18", ""), (3, "3.6.18", ""), (3, "3.7.5", ""), (3, "3.7.5", renewing)]
         {
             place.write(&file(members, version, rest));
             place.apply(&[]);

@@ -19,7 +19,7 @@ fn file(shop: &Place) -> String {
 fn reads(shop: &Place, name: &str) {
     let variable = |name: &str, key: &str| json!({ "name": name, "valueFrom": { "secretKeyRef": { "name": "etcd", "key": key } } });
     let container = json!({
-        "name": "it", "image": "registry.k8s.io/etcd:v3.6.16",
+        "name": "it", "image": "registry.k8s.io/etcd:v3.6.18",
         "command": ["etcdctl", "get", "/service/a", "--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key", "--dial-timeout=60s"],
         "env": [variable("ETCDCTL_ENDPOINTS", "uri"), variable("ETCDCTL_USER", "username"), variable("ETCDCTL_PASSWORD", "password")],
         "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }],

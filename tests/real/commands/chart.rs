@@ -46,7 +46,7 @@ spec:
       terminationGracePeriodSeconds: 0
       containers:
         - name: web
-          image: registry.k8s.io/etcd:v3.6.16
+          image: registry.k8s.io/etcd:v3.6.18
           command: [etcd, --data-dir=/tmp/idle]
           readinessProbe: { exec: { command: [etcdctl, get, /web/a] }, timeoutSeconds: 5 }
           env:
@@ -154,7 +154,7 @@ fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
 fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
     let place = place("shop");
     let values = json!({
-        "cluster": { "members": 3, "version": "3.6.16" },
+        "cluster": { "members": 3, "version": "3.6.18" },
         "storage": { "size": "1Gi", "on_scale_down": "delete" },
         "placement": { "nodes": "off" },
         "tls": { "users": [{ "name": "login", "login": "password" }] },
@@ -185,9 +185,9 @@ fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
         let status = place.by_name("status", "--json").expect(0).json();
         Vec::from_iter(status["members"].as_array().into_iter().flatten().map(|it| it["version"].clone()))
     };
-    let next = format!("{five},etcd.cluster.version=3.7.3,etcd.guard.repairs={{certificates}}");
+    let next = format!("{five},etcd.cluster.version=3.7.5,etcd.guard.repairs={{certificates}}");
     load.during("upgrading etcd", || upgrade(&format!("'{next}'")).expect(0));
-    assert_eq!(versions(), ["3.7.3"; 5]);
+    assert_eq!(versions(), ["3.7.5"; 5]);
     place.kubectl(&["rollout", "status", "deployment/shop-etcd-guard", "--timeout=120s"]).expect(0);
     let volume = crate::harness::kubernetes::try_fault(&["volume", &place.namespace, "shop-etcd-snapshots"]);
     let found = run(Command::new("find")
@@ -198,7 +198,7 @@ fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
         &["can be restored"],
     );
     load.during("rolling back", || place.helm("rollback shop 2 --wait --timeout 10m").expect(0));
-    assert_eq!(versions(), ["3.6.16"; 5]);
+    assert_eq!(versions(), ["3.6.18"; 5]);
     place.helm("test shop").expect(0);
 
     let allowed = "'etcd.tool.allow.data_loss={data-shop-etcd-4,data-shop-etcd-3}'";

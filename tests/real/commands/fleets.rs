@@ -264,7 +264,7 @@ fn combined_plan_comment_stays_unchanged_until_all_approved_stacks_are_applied()
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_of_each_etcd_version_join_without_a_container_restart() {
-    for version in ["3.5.35", "3.6.16", "3.7.3"] {
+    for version in ["3.5.37", "3.6.18", "3.7.5"] {
         let place = Place::applied("joins", &format!("[cluster]\nmembers = 3\nversion = \"{version}\"\n"));
         assert_eq!(place.pods().iter().map(|pod| pod.2).collect::<Vec<_>>(), [0, 0, 0], "{version}");
     }

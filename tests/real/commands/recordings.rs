@@ -106,7 +106,7 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
         ),
         ("a user", file(3, "[[tls.users]]\nname = \"app\"\n")),
         ("no budget", file(3, "[disruption]\nbudget = \"off\"\n")),
-        ("another minor version", file(3, "").replace("[cluster]", "[cluster]\nversion = \"3.7.3\"")),
+        ("another minor version", file(3, "").replace("[cluster]", "[cluster]\nversion = \"3.7.5\"")),
     ];
     for (what, text) in &files {
         place.write(text);

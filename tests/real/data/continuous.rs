@@ -45,7 +45,7 @@ impl Streamed {
             "{}{more}[backup]\nbucket = \"s3://backups\"\nendpoint = \"http://{}\"\n\
              image = \"{IMAGE}\"\nsecret = \"bucket\"\nschedule = \"@yearly\"\nkeep = 1\ncontinuous = \"1h\"\n\
              encrypt_to = [\"{public}\"]\n",
-            members(count).replace("[cluster]\n", "[cluster]\nversion = \"3.6.16\"\n"),
+            members(count).replace("[cluster]\n", "[cluster]\nversion = \"3.6.18\"\n"),
             link.address
         );
         let mut place = Place::new(name, &file);
@@ -156,7 +156,7 @@ const TWO: Disturbance = ("two streamers", |it, _| {
     it.is_up_to_date();
 });
 const UPGRADE: Disturbance = ("an upgrade", |it, _| {
-    it.edit("3.6.16", "3.7.3");
+    it.edit("3.6.18", "3.7.5");
     it.place.apply(&[]);
 });
 const ROTATION: Disturbance = ("new authorities", |it, load| {

@@ -96,7 +96,7 @@ fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore
 fn soak_status_offers_original_or_restored_data_despite_an_edited_stateful_set() {
     let (place, _) = restored_until("edited", 1, INTO_A_NEW_DATA_DIR);
     place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
-    place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.35"]).expect(0);
+    place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.37"]).expect(0);
     let status = runs(&place, "status", &[]);
     says(
         &status,

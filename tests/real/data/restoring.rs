@@ -208,11 +208,11 @@ fn soak_undo_that_cannot_raise_the_revision_serves_the_earlier_data_and_can_be_r
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
-    for version in ["3.5.35", "3.7.3"] {
+    for version in ["3.5.37", "3.7.5"] {
         let cluster = format!("[cluster]\nmembers = 1\nversion = \"{version}\"\n");
         let place = Place::applied("source", &cluster);
         place.etcdctl(&["put", "from", version]).expect(0);
-        let is_downgrading = version == "3.7.3";
+        let is_downgrading = version == "3.7.5";
         if is_downgrading {
             // The restored cluster must not inherit the downgrade.
             place.etcdctl(&["downgrade", "enable", "3.6"]).expect(0);
@@ -224,7 +224,7 @@ fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
         let stopped = copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "3s"]);
         says(&stopped.expect(5), &["copy-restore to start"]);
         if is_downgrading {
-            copy.write("[cluster]\nversion = \"3.5.35\"\n");
+            copy.write("[cluster]\nversion = \"3.5.37\"\n");
             says(&copy.tool("plan", &["--restore", &file]).expect(3), &["during a downgrade to etcd 3.6"]);
             // The second attempt leaves a first member that crashes.
             copy.write(&format!("{cluster}[etcd.extra_args]\ncipher-suites = \"no-such-suite\"\n"));

@@ -42,9 +42,9 @@ const DESTROY: [&str; 3] = ["--auto-approve", "--allow-data-loss", "all"];
 fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_bucket() {
     skip_unless_may_break!("a bucket");
     let server = server();
-    let place = Place::applied("runner", &file("3.5.35", ""));
+    let place = Place::applied("runner", &file("3.5.37", ""));
     let service = place.uid("service", "runner");
-    place.write(&file("3.6.16", ""));
+    place.write(&file("3.6.18", ""));
     says(
         &in_ci(&place, SECRET, "plan", &["--allow-downtime"]).expect(0),
         &["A run on such a runner is blocked"],
@@ -56,7 +56,7 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
     in_ci(&place, SECRET, "destroy", &DESTROY).expect(3);
 
     // Without `backup.image`, this machine uploads the snapshot.
-    place.write(&file("3.6.16", &bucket(&server)));
+    place.write(&file("3.6.18", &bucket(&server)));
     for (command, flags) in [("apply", &UPGRADE[..]), ("destroy", &DESTROY)] {
         says(&in_ci(&place, "wrong", command, flags).expect(3), &["this machine cannot upload the snapshot"]);
     }
@@ -65,14 +65,14 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
     assert_eq!(snapshots(&server).len(), 1);
 
     // If neither a pod nor this machine can upload the snapshot, the copy on the runner is not enough.
-    place.write(&file("3.6.16", &format!("{}image = 'localhost/no-such-tool:1'\n", bucket(&server))));
+    place.write(&file("3.6.18", &format!("{}image = 'localhost/no-such-tool:1'\n", bucket(&server))));
     says(
         &in_ci(&place, "wrong", "destroy", &DESTROY).expect(5),
         &["not deleted together with this CI runner"],
     );
     assert_ne!(place.uid("pvc", "data-runner-0"), "");
 
-    place.write(&file("3.6.16", ""));
+    place.write(&file("3.6.18", ""));
     let refused = in_ci(&place, SECRET, "destroy", &DESTROY).expect(3);
     let command = &quoted(&refused.stdout, "etcdctl-stack destroy ")[0];
     place.types(&format!("CI=true {command} --auto-approve")).expect(0);
@@ -86,12 +86,12 @@ fn soak_resumed_upgrade_saves_another_snapshot_if_a_pod_cannot_find_the_first() 
     let server = server();
     let backup = format!("{}image = '{IMAGE}'\nsecret = 'bucket'\n", bucket(&server));
     let in_version = |version: &str| format!("[cluster]\nversion = '{version}'\n{backup}");
-    let mut place = place_with_keys("resumed", &in_version("3.5.35"));
+    let mut place = place_with_keys("resumed", &in_version("3.5.37"));
     // Only the key in the Secret can read the bucket.
     place.variables.extend([("AWS_ACCESS_KEY_ID", "test".into()), ("AWS_SECRET_ACCESS_KEY", "wrong".into())]);
     place.apply(&[]);
 
-    place.write(&in_version("3.6.16"));
+    place.write(&in_version("3.6.18"));
     let mut killed =
         place.apply_command().args(["--json", "--strict-snapshot"]).spawn().expect("the tool starts");
     let mut events = BufReader::new(killed.stdout.take().expect("it is piped")).lines().map_while(Result::ok);

@@ -124,7 +124,7 @@ fn soak_status_reports_a_stuck_job_and_a_failed_one_while_the_next_runs() {
     let listen =
         ["--listen-client-urls=http://127.0.0.1:3379", "--advertise-client-urls=http://127.0.0.1:3379"];
     let sidecar = json!({
-        "name": "proxy", "image": "registry.k8s.io/etcd:v3.6.16", "command": command, "args": listen,
+        "name": "proxy", "image": "registry.k8s.io/etcd:v3.6.18", "command": command, "args": listen,
         "volumeMounts": [{ "name": "incoming", "mountPath": "/tmp" }],
     });
     store_keys(&place, "wrong");

@@ -184,7 +184,7 @@ impl Place {
             "spec": {
                 "terminationGracePeriodSeconds": 0,
                 "containers": [{
-                    "name": "client", "image": "registry.k8s.io/etcd:v3.6.16",
+                    "name": "client", "image": "registry.k8s.io/etcd:v3.6.18",
                     // Nothing in the image sleeps, so an etcd of its own does.
                     "command": ["/usr/local/bin/etcd", "--data-dir=/var/lib/etcd/idle"],
                     "volumeMounts": [{ "name": "tls", "mountPath": "/tls" }],

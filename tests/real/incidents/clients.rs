@@ -178,7 +178,7 @@ fn soak_status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_z
             tls,
         ];
         let mounts = json!([{ "name": "etcd", "mountPath": "/etcd" }]);
-        json!({ "name": name, "image": "registry.k8s.io/etcd:v3.6.16", "command": command.concat(), "volumeMounts": mounts })
+        json!({ "name": name, "image": "registry.k8s.io/etcd:v3.6.18", "command": command.concat(), "volumeMounts": mounts })
     };
     let spec = json!({
         "containers": [client("alias", "https://etcd:2379", &tls), client("plain", &format!("http://{host}:2379"), &[])],
@@ -236,7 +236,7 @@ fn soak_alone_full_uri_works_without_a_dns_search_list_and_the_probe_reports_a_d
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
     let container = json!({
-        "name": "it", "image": "registry.k8s.io/etcd:v3.6.16",
+        "name": "it", "image": "registry.k8s.io/etcd:v3.6.18",
         "command": ["etcdctl", "put", "/app/a", "b", "--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key"],
         "env": [{ "name": "ETCDCTL_ENDPOINTS", "valueFrom": { "secretKeyRef": { "name": "etcd", "key": "full_uri" } } }],
         "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }],

@@ -42,17 +42,17 @@ fn a_delayed_member_joins(version: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_5() {
-    a_delayed_member_joins("3.5.35");
+    a_delayed_member_joins("3.5.37");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_6() {
-    a_delayed_member_joins("3.6.16");
+    a_delayed_member_joins("3.6.18");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_7() {
-    a_delayed_member_joins("3.7.3");
+    a_delayed_member_joins("3.7.5");
 }

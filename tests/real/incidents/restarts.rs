@@ -73,12 +73,12 @@ fn needs_no_attention(place: &Place) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_routine_restarts_need_no_attention() {
-    let place = Place::applied("calm", &steady(3).replace("[cluster]", "[cluster]\nversion = \"3.5.35\""));
+    let place = Place::applied("calm", &steady(3).replace("[cluster]", "[cluster]\nversion = \"3.5.37\""));
     let is_calm = || {
         place.is_settled(3);
         needs_no_attention(&place);
     };
-    place.write(&steady(3).replace("[cluster]", "[cluster]\nversion = \"3.6.16\""));
+    place.write(&steady(3).replace("[cluster]", "[cluster]\nversion = \"3.6.18\""));
     place.apply(&[]);
     is_calm();
     place.apply(&["--restart"]);

@@ -43,16 +43,16 @@ fn comes_up(place: &Place, members: usize, version: &str, client_port: u16) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn apply_creates_one_member_on_etcd_3_5_in_an_existing_namespace() {
-    let place = Place::with_namespace("one", "[cluster]\nmembers = 1\nversion = \"3.5.35\"\n");
+    let place = Place::with_namespace("one", "[cluster]\nmembers = 1\nversion = \"3.5.37\"\n");
     wait_until("the service account", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
-    comes_up(&place, 1, "3.5.35", 2379);
+    comes_up(&place, 1, "3.5.37", 2379);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn apply_creates_three_members_on_etcd_3_6_in_a_new_namespace() {
     let place = Place::new("three", "[cluster]\nmembers = 3\n");
-    comes_up(&place, 3, "3.6.16", 2379);
+    comes_up(&place, 3, "3.6.18", 2379);
     refuses_strangers(&place);
     an_edit_without_restart_is_applied(&place);
     the_rest_is_not_supported_yet(&place);
@@ -61,10 +61,10 @@ fn apply_creates_three_members_on_etcd_3_6_in_a_new_namespace() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn apply_creates_five_members_on_etcd_3_7_with_custom_ports_and_domain() {
-    let rest = "[cluster]\nmembers = 5\nversion = \"3.7.3\"\ndomain = \"example.internal\"\n\
+    let rest = "[cluster]\nmembers = 5\nversion = \"3.7.5\"\ndomain = \"example.internal\"\n\
                 [ports]\nclient = 32379\npeer = 32380\nmetrics = 9963\n[placement]\nnodes = \"preferred\"\n";
     let place = Place::new("five", rest);
-    comes_up(&place, 5, "3.7.3", 32379);
+    comes_up(&place, 5, "3.7.5", 32379);
     let certificate = certificate(&place, "five-server");
     assert!(certificate.contains("example.internal"), "{certificate}");
     assert!(!certificate.contains("cluster.local"), "{certificate}");

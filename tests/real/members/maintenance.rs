@@ -11,13 +11,13 @@ use crate::harness::{
     snapshots::{ALLOWED, lose_volumes, saved},
 };
 
-const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";
+const NEWEST: &str = "[cluster]\nversion = \"3.7.5\"\n";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
     skip_unless_may_break!("reading volumes");
-    let place = Place::new("nights", "[cluster]\nversion = \"3.5.35\"\n").in_shared_directory();
+    let place = Place::new("nights", "[cluster]\nversion = \"3.5.37\"\n").in_shared_directory();
     place.apply(&[]);
     let mut load = Load::start(&place);
     upgrades(&place, &load);
@@ -48,10 +48,10 @@ fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_r
 
 fn upgrades(place: &Place, load: &Load) {
     load.during("3.5 -> 3.6, with a pod that dies once the template has changed", || {
-        place.write("[cluster]\nversion = \"3.6.16\"\n");
+        place.write("[cluster]\nversion = \"3.6.18\"\n");
         let follower = place.follower();
         assert!(apply_killed(place, When::AfterSteps(2), &[]));
-        assert!(place.get("statefulset", "nights")["spec"].to_string().contains("v3.6.16"));
+        assert!(place.get("statefulset", "nights")["spec"].to_string().contains("v3.6.18"));
         place.delete_pods(&[&follower]);
         wait_until("the rest is applied", 180, || place.tool("apply", &["--auto-approve"]).code == 0);
     });

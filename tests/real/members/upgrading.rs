@@ -23,13 +23,13 @@ fn to(place: &Place, version: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
-    let place = Place::applied("versions", "[cluster]\nversion = \"3.5.35\"\n");
+    let place = Place::applied("versions", "[cluster]\nversion = \"3.5.37\"\n");
     place.etcdctl(&["put", "kept", "yes"]).expect(0);
-    to(&place, "3.6.16");
-    to(&place, "3.7.3");
+    to(&place, "3.6.18");
+    to(&place, "3.7.5");
     let load = Load::start(&place);
     // The older image is missing, so the first member stays down.
-    place.write("[cluster]\nversion = \"3.6.16\"\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
+    place.write("[cluster]\nversion = \"3.6.18\"\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
     let mut stuck = place.spawn_apply();
     wait_until("a pod has the missing image", 120, || {
         // It is refused during an election.
@@ -40,12 +40,12 @@ fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
         place.kubectl(&["get", "pods", "-o", "jsonpath={..image}"]).stdout.contains("no-such-etcd")
     });
     stuck.kill().and_then(|()| stuck.wait()).expect("our own child");
-    to(&place, "3.7.3");
+    to(&place, "3.7.5");
     // Half way, the file asks for the version that runs.
-    place.write("[cluster]\nversion = \"3.6.16\"\n");
+    place.write("[cluster]\nversion = \"3.6.18\"\n");
     apply_killed(&place, When::AfterSteps(4), &[]);
-    to(&place, "3.7.3");
-    to(&place, "3.6.16");
+    to(&place, "3.7.5");
+    to(&place, "3.6.18");
     load.finish("minor versions");
     assert_eq!(place.etcdctl(&["get", "kept", "--print-value-only"]).expect(0).stdout.trim(), "yes");
 }
@@ -53,9 +53,9 @@ fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_upgrade_from_3_5_to_3_7_resumes_with_the_same_approval_after_a_kill() {
-    let place = Place::applied("onward", "[cluster]\nversion = \"3.5.35\"\n");
+    let place = Place::applied("onward", "[cluster]\nversion = \"3.5.37\"\n");
     let load = Load::start(&place);
-    place.write("[cluster]\nversion = \"3.7.3\"\n");
+    place.write("[cluster]\nversion = \"3.7.5\"\n");
     let plan = place.tool("plan", &[]).stdout;
     println!("{plan}");
     let digest = plan.split_whitespace().last().expect("a digest");
@@ -64,6 +64,6 @@ fn soak_upgrade_from_3_5_to_3_7_resumes_with_the_same_approval_after_a_kill() {
     assert!(apply_killed(&place, When::AfterSteps(step), &[]));
     let resumed = place.tool("apply", &["--expect", digest]).expect(0);
     assert!(resumed.stderr.contains("save a snapshot"), "{}", resumed.stderr);
-    to(&place, "3.7.3");
+    to(&place, "3.7.5");
     load.finish("two minor versions");
 }

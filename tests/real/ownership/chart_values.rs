@@ -43,7 +43,7 @@ const HERE: [(&str, &str); 11] = [
     ("pull_policy = \"Always\"", "pull_policy = \"IfNotPresent\""),
     ("registry.example/mirror/etcd", "registry.k8s.io/etcd"),
     ("registry.example/etcd", "registry.k8s.io/etcd"),
-    ("tag = \"3.5.21-0\"", "tag = \"v3.5.35\""),
+    ("tag = \"3.5.21-0\"", "tag = \"v3.5.37\""),
     ("\nclass = ", "\n# class = "),
     ("\npriority_class = ", "\n# priority_class = "),
     ("ReadWriteOncePod", "ReadWriteOnce"),

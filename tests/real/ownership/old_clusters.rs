@@ -335,16 +335,16 @@ fn adopted_etcd_3_3_cluster_upgrades_to_3_6_in_three_steps() {
     let want = |version: &str| {
         fs::write(&place.file, without_v2.replace("3.4.35", version)).expect("a writable file");
     };
-    want("3.5.35");
+    want("3.5.37");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let pods = place.pods();
-    want("3.6.16");
+    want("3.6.18");
     says(&place.tool("apply", &["--auto-approve"]).expect(5), &["etcd 3.6 would reject etcd-0,"]);
     assert_eq!(place.pods(), pods);
-    want("3.5.35");
+    want("3.5.37");
     place.tool("apply", &replace).expect(0);
-    want("3.6.16");
+    want("3.6.18");
     place.tool("apply", &["--auto-approve"]).expect(0);
-    says(&place.tool("status", &[]).expect(0), &["3.6.16"]);
+    says(&place.tool("status", &[]).expect(0), &["3.6.18"]);
     says(&place.tool("plan", &[]).expect(0), &["No changes"]);
 }

@@ -260,19 +260,19 @@ fn revocation_lasts(version: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_revocation_on_etcd_3_5_lasts_through_a_restore_a_renewal_and_a_new_namespace() {
-    revocation_lasts("3.5.35");
+    revocation_lasts("3.5.37");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_revocation_on_etcd_3_6_lasts_through_a_restore_a_renewal_and_a_new_namespace() {
-    revocation_lasts("3.6.16");
+    revocation_lasts("3.6.18");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_revocation_on_etcd_3_7_lasts_through_a_restore_a_renewal_and_a_new_namespace() {
-    revocation_lasts("3.7.3");
+    revocation_lasts("3.7.5");
 }
 
 /// Returns a stack from which `api` was removed. The pod `client` has copies of both clients' certificates.

@@ -28,7 +28,7 @@ const FAILS: &str = "
 apiVersion: v1
 kind: Pod
 metadata: { name: fails, annotations: { helm.sh/hook: post-install, helm.sh/hook-weight: '9' } }
-spec: { restartPolicy: Never, containers: [{ name: it, image: 'registry.k8s.io/etcd:v3.6.16', command: [etcd, --wrong] }] }
+spec: { restartPolicy: Never, containers: [{ name: it, image: 'registry.k8s.io/etcd:v3.6.18', command: [etcd, --wrong] }] }
 ";
 
 fn a_stack_that_was_there_or_has_no_volumes_outlives_the_release(major: u8) {

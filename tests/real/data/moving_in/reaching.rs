@@ -45,15 +45,9 @@ const SETUPS: [(&str, &str, &str, bool, &str); 16] = [
     ("--auto-tls", "", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=1 ETCDCTL_INSECURE_TRANSPORT=false", true, MOVABLE),
     (WITHOUT_NAMES, "https://", SKIP, true, MOVABLE),
     ("--cert-file=v1.crt --key-file=v1.key", "https://", SKIP, true, MOVABLE),
-    // What the TLS library cannot do.
-    ("--auto-tls", "https://", "ETCDCTL_CACERT=PORT/fixtures/client/cert.pem", true, "ECDSA P-521"),
-    (
-        MUTUAL,
-        "https://",
-        "ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=p521.crt ETCDCTL_KEY=p521.key",
-        true,
-        "key of this type",
-    ),
+    // These two use ECDSA P-521.
+    ("--auto-tls", "https://", "ETCDCTL_CACERT=PORT/fixtures/client/cert.pem", true, MOVABLE),
+    (MUTUAL, "https://", "ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=p521.crt ETCDCTL_KEY=p521.key", true, MOVABLE),
     // What nobody should accept.
     (SELF_SIGNED, "https://", "ETCDCTL_CACERT=ca.crt", false, "the source cannot be read"),
     (SIGNED, "https://", "ETCDCTL_CACERT=self.crt", false, "a CA that is not trusted"),

@@ -92,6 +92,6 @@ fn soak_members_keep_running_and_rejoin_after_writing_more_than_the_volume_size(
         load.finish(&format!("a bounded log on {version}"));
     };
     thread::scope(|scope| {
-        ["3.5.35", "3.6.16", "3.7.3"].map(|version| drop(scope.spawn(move || with(version))))
+        ["3.5.37", "3.6.18", "3.7.5"].map(|version| drop(scope.spawn(move || with(version))))
     });
 }

@@ -37,7 +37,7 @@ spec:
     spec:
       containers:
         - name: etcd
-          image: registry.k8s.io/etcd:v3.6.16
+          image: registry.k8s.io/etcd:v3.6.18
           command: [etcd, --name=locks-0, --data-dir=/volume/data]
           envFrom: [{ configMapRef: { name: settings }, prefix: ETCD_ }, { secretRef: { name: settings } }]
           volumeMounts: [{ name: volume, mountPath: /volume }]

@@ -64,7 +64,7 @@ fn adoption_detects_a_wal_dir_in_a_generated_config_file() {
             "listen-peer-urls: http://0.0.0.0:2380" "initial-advertise-peer-urls: http://locks-0.locks:2380"
             "max-txn-ops: 200" > etcd.yaml; ETCD_CONFIG_FILE=etcd.yaml exec etcd']"#;
     let place = running(&[
-        ("registry.k8s.io/etcd:v3.6.16", "localhost/old-etcd:3.4"),
+        ("registry.k8s.io/etcd:v3.6.18", "localhost/old-etcd:3.4"),
         ("[etcd, --name=locks-0, --data-dir=/volume/data]", script),
     ]);
     described(&place);

@@ -24,7 +24,7 @@ spec:
       terminationGracePeriodSeconds: 0
       containers:
         - name: web
-          image: registry.k8s.io/etcd:v3.6.16
+          image: registry.k8s.io/etcd:v3.6.18
           command: [etcd, --data-dir=/tmp/idle, --listen-client-urls=http://localhost:9, --advertise-client-urls=http://localhost:9]
           env:
             - { name: ETCDCTL_ENDPOINTS, value: "{{ first $etcd.host }}" }

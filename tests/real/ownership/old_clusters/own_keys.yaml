@@ -28,7 +28,7 @@ spec:
     spec:
       containers:
         - name: etcd
-          image: registry.k8s.io/etcd:v3.6.16
+          image: registry.k8s.io/etcd:v3.6.18
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: SPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }

@@ -20,7 +20,7 @@ spec:
       terminationGracePeriodSeconds: 0
       containers:
         - name: web
-          image: registry.k8s.io/etcd:v3.6.16
+          image: registry.k8s.io/etcd:v3.6.18
           command: [etcd, --data-dir=/tmp/idle]
           env:
             - { name: ETCDCTL_ENDPOINTS, value: 'http://kv:2379' }
