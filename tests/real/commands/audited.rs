@@ -1,12 +1,12 @@
-//! Tests that `history` says who changed what, and that a recording does not quote a failed hook.
+//! Tests that `history` says who changed what.
 
-use std::{fs, process::Command};
+use std::process::Command;
 
 use serde_json::json;
 
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, run, says, wait_until},
+    kubernetes::{Place, run, says},
 };
 
 const ONE_MEMBER: &str = "[cluster]\nmembers = 1\n";
@@ -42,7 +42,7 @@ fn soak_history_names_the_identity_the_commit_and_what_changed_but_no_values() {
 
     let text = place.tool("history", &[]).expect(0);
     println!("{}", text.stdout);
-    says(&text, &[&deployer.user, "with uncommitted changes", "etcd.extra_env.NOTE", "etcd roles: reader"]);
+    says(&text, &[&deployer.user, "etcd.extra_env.NOTE", "reader"]);
     let history = place.tool("history", &["--json"]).expect(0);
     assert!(!history.stdout.contains("a-value"));
     let history = history.json();
@@ -50,32 +50,10 @@ fn soak_history_names_the_identity_the_commit_and_what_changed_but_no_values() {
     let admin = place.kubectl(&["auth", "whoami", "-o", "json"]).expect(0).json();
     assert!(unchanged.is_null());
     assert_eq!(second["kubernetes_user"], admin["status"]["userInfo"]["username"]);
+    assert_eq!(second["commit"]["has_uncommitted_changes"], true);
     assert_eq!(first["kubernetes_user"], deployer.user);
     assert_eq!(
         first["commit"],
         json!({ "id": git(&place, &["rev-parse", "HEAD"]), "has_uncommitted_changes": false })
     );
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_recording_keeps_only_the_reason_of_a_failed_hook() {
-    let place = Place::applied("hooked", "[cluster]\nmembers = 3\n");
-    let hook = json!({ "postStart": { "exec": { "command": ["sh", "-c", "PASSWORD=hunter2; exit 1"] } } });
-    let patch = json!({ "spec": { "template": { "spec": { "containers": [{ "name": "etcd", "lifecycle": hook }] } } } });
-    place.kubectl(&["patch", "statefulset", "hooked", "-p", &patch.to_string()]).expect(0);
-    place.delete_pods(&["hooked-2"]);
-    let path = place.file.with_file_name("recording.json");
-    // The pod only has this state for some seconds after each restart.
-    wait_until("a recording has the failed hook", 180, || {
-        place.tool("record", &["--out", &path.to_string_lossy()]).expect(0);
-        let recording = fs::read_to_string(&path).expect("a recording");
-        assert!(!recording.contains("hunter2"), "{recording}");
-        recording.contains("PostStartHookError")
-    });
-    for command in ["status", "plan"] {
-        let shown = place.tool(command, &[]);
-        println!("{}", shown.stdout);
-        assert!(!shown.stdout.contains("hunter2") && !shown.stderr.contains("hunter2"));
-    }
 }

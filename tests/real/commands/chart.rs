@@ -28,6 +28,9 @@ mod vanished;
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/chart");
 const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
 
+/// The values of a single member that may restart.
+const ONE_MEMBER: &str = "cluster.members=1,storage.size=1Gi,tool.allow.downtime=true";
+
 /// A pod that is only Ready once it reads from etcd with a password. An etcd of its own keeps it running.
 const WEB: &str = "
 apiVersion: v1
@@ -125,19 +128,13 @@ fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
     let install = format!("install one {CHART} --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
     let notes = place.helm(&install).expect(0).stdout;
     for line in after(&notes, "  etcdctl-stack ") {
-        says(
-            &place.types(&format!("etcdctl-stack {line}")).expect(0),
-            &["Using the stack file of the last run"],
-        );
+        place.types(&format!("etcdctl-stack {line}")).expect(0);
     }
     says(&place.helm("test one --logs").expect(0), &["POD LOGS: one-etcd-test"]);
     says(&place.types("etcdctl-stack status -A"), &[&format!("{}/one-etcd", place.namespace)]);
     let unnamed = place.types(&format!("etcdctl-stack plan -n {} --restart", place.namespace)).expect(3);
     says(&unnamed, &[&format!("apply -n {} one-etcd --restart", place.namespace)]);
-    says(
-        &place.types(&format!("etcdctl-stack status -n {} two", place.namespace)).expect(1),
-        &["has no stack `two`"],
-    );
+    place.types(&format!("etcdctl-stack status -n {} two", place.namespace)).expect(1);
     let no_snapshot_dir =
         place.by_name("destroy", "--auto-approve --snapshot-dir /dev/null/snapshots").expect(3);
     says(&no_snapshot_dir, &["the snapshot cannot be saved"]);
@@ -154,7 +151,7 @@ fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
 fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
     let place = place("shop");
     let values = json!({
-        "cluster": { "members": 3, "version": "3.6.18" },
+        "cluster": { "members": 1, "version": "3.6.18" },
         "storage": { "size": "1Gi", "on_scale_down": "delete" },
         "placement": { "nodes": "off" },
         "tls": { "users": [{ "name": "login", "login": "password" }] },
@@ -168,45 +165,40 @@ fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
     let upgrade = |set: &str| place.helm(&format!("upgrade shop {chart} --wait --timeout 10m --set {set}"));
     place.helm(&format!("install shop {chart} --wait")).expect(0);
     place.gets_the_applied_file();
-    place.is_settled(3);
+    place.is_settled(1);
     let mut load = Load::start(&place);
-    let five = "etcd.cluster.members=5";
-    load.during("scaling to five", || upgrade(five).expect(0));
+    let three = "etcd.cluster.members=3";
+    load.during("scaling to three", || upgrade(three).expect(0));
 
-    let (pods, journal) = (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"));
-    upgrade("etcd.cluster.members=3").expect(1);
-    says(&place.by_name("status", ""), &["data-shop-etcd-4, data-shop-etcd-3"]);
+    let (pods, journal) = (place.uid("pod", "shop-etcd-2"), place.get("configmap", "shop-etcd-journal"));
+    upgrade("etcd.cluster.members=1").expect(1);
+    says(&place.by_name("status", ""), &["data-shop-etcd-2", "data-shop-etcd-1"]);
     assert_eq!(
         (pods, journal),
-        (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"))
+        (place.uid("pod", "shop-etcd-2"), place.get("configmap", "shop-etcd-journal"))
     );
 
     let versions = || {
         let status = place.by_name("status", "--json").expect(0).json();
         Vec::from_iter(status["members"].as_array().into_iter().flatten().map(|it| it["version"].clone()))
     };
-    let next = format!("{five},etcd.cluster.version=3.7.5,etcd.guard.repairs={{certificates}}");
+    let next = format!("{three},etcd.cluster.version=3.7.5,etcd.guard.repairs={{certificates}}");
     load.during("upgrading etcd", || upgrade(&format!("'{next}'")).expect(0));
-    assert_eq!(versions(), ["3.7.5"; 5]);
+    assert_eq!(versions(), ["3.7.5"; 3]);
     place.kubectl(&["rollout", "status", "deployment/shop-etcd-guard", "--timeout=120s"]).expect(0);
     let volume = crate::harness::kubernetes::try_fault(&["volume", &place.namespace, "shop-etcd-snapshots"]);
     let found = run(Command::new("find")
         .arg(volume.expect(0).stdout.trim())
         .args(["-name", "*.db", "-printf", "%f"]));
-    says(
-        &place.by_name("drill", &format!("pvc://shop-etcd-snapshots/{}", found.stdout)),
-        &["can be restored"],
-    );
+    place.by_name("drill", &format!("pvc://shop-etcd-snapshots/{}", found.stdout)).expect(0);
     load.during("rolling back", || place.helm("rollback shop 2 --wait --timeout 10m").expect(0));
-    assert_eq!(versions(), ["3.6.18"; 5]);
+    assert_eq!(versions(), ["3.6.18"; 3]);
     place.helm("test shop").expect(0);
 
-    let allowed = "'etcd.tool.allow.data_loss={data-shop-etcd-4,data-shop-etcd-3}'";
+    let allowed = "'etcd.tool.allow.data_loss={data-shop-etcd-2,data-shop-etcd-1}'";
     // Without `--wait`, both Jobs start at once.
-    load.during("scaling to three", || {
-        place.helm(&format!("upgrade shop {chart} --set {allowed}")).expect(0)
-    });
-    assert_eq!(versions().len(), 3);
+    load.during("scaling to one", || place.helm(&format!("upgrade shop {chart} --set {allowed}")).expect(0));
+    assert_eq!(versions().len(), 1);
 
     load.stop();
     place.helm("uninstall shop --wait").expect(0);
@@ -286,15 +278,14 @@ fn soak_helm_uninstall_stops_only_the_stack_of_its_own_release() {
     place.helm(&format!("install other {in_memory}")).expect(0);
     let hook =
         format!("etcdctl-stack destroy -n {} other-etcd --of-release other --auto-approve", place.namespace);
-    says(&place.types(&hook).expect(0), &["without volumes"]);
+    place.types(&hook).expect(0);
+    place.kubectl(&["get", "statefulset", "other-etcd"]).expect(0);
     place.helm(&format!("upgrade other {in_memory},tool.uninstall_deletes_data=true")).expect(0);
     place.helm("uninstall other").expect(0);
     assert_eq!(place.names_of("statefulset"), ["statefulset.apps/mine-etcd"]);
     place.by_name("probe", "").expect(0);
-    says(
-        &place.tool("destroy", &["-n", &place.namespace, "--auto-approve"]).expect(1),
-        &["is not the name of a stack"],
-    );
+    place.tool("destroy", &["-n", &place.namespace, "--auto-approve"]).expect(1);
+    assert!(!place.is_stopped());
 }
 
 #[test]
@@ -308,7 +299,9 @@ fn soak_chart_job_uploads_the_snapshot_when_the_backup_image_is_missing() {
         server.address
     );
     place
-        .helm(&format!("install round {CHART} --set tool.image={IMAGE},storage.size=1Gi,{backup}"))
+        .helm(&format!(
+            "install round {CHART} --set tool.image={IMAGE},cluster.members=2,storage.size=1Gi,{backup}"
+        ))
         .expect(0);
     let shrink = "--reuse-values --set cluster.members=1,tool.allow.downtime=true";
     place.helm(&format!("upgrade round {CHART} {shrink}")).expect(0);

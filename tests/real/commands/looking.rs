@@ -9,7 +9,7 @@ use std::{
 use serde_json::Value;
 
 use crate::harness::{
-    kubernetes::{Ended, Place, says, wait_until},
+    kubernetes::{Ended, Place, wait_until},
     terminal,
 };
 
@@ -42,7 +42,7 @@ fn status_and_connect_survive_member_restarts_and_exit_cleanly() {
 fn scaled_away(place: &Place) {
     place.kubectl(&["scale", "statefulset", "looking", "--replicas=0"]).expect(0);
     wait_until("the pods are gone", 120, || place.pods().is_empty());
-    says(&place.tool("connect", &["--", "true"]).expect(1), &["the stack has no pods"]);
+    place.tool("connect", &["--", "true"]).expect(1);
     let plan = place.tool("plan", &[]).stdout;
     assert!(plan.contains("spec.replicas: 0 -> 3") && !plan.contains("set by the cluster"), "{plan}");
 }

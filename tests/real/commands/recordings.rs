@@ -1,7 +1,11 @@
-//! Checks that recordings of an idle cluster are identical, and that planning against a recording gives the
-//! same result as planning against the cluster.
+//! Checks that recordings of an idle cluster are identical, that planning against a recording gives the
+//! same result as planning against the cluster, and that a recording does not quote a failed hook.
 
-use std::{fs, process::Command, time::Duration};
+use std::{
+    fs,
+    process::Command,
+    time::{Duration, Instant},
+};
 
 use serde_json::{Value, json};
 
@@ -68,11 +72,9 @@ fn codes(plan: &Value) -> Vec<&str> {
     plan["diagnostics"].as_array().into_iter().flatten().filter_map(|one| one["code"].as_str()).collect()
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
-    let place = Place::applied("offline", &steady(3));
-    assert_eq!(steps(&agree(&place, "nothing to do", &[])), 0);
+/// Only plans, so the cluster stays idle.
+fn plans_agree_on_what_the_user_asks_for(place: &Place) {
+    assert_eq!(steps(&agree(place, "nothing to do", &[])), 0);
 
     // What the file asks for.
     let files = [
@@ -110,37 +112,39 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
     ];
     for (what, text) in &files {
         place.write(text);
-        let plan = agree(&place, what, &[]);
+        let plan = agree(place, what, &[]);
         assert!(steps(&plan) > 0 || !codes(&plan).is_empty(), "{what}: {}", plan["diagnostics"]);
     }
 
     // What is asked for beside it.
     place.write(&steady(3));
     for flags in [&["--restart"][..], &["--replace", "offline-1"], &["--destroy"], &["--release"]] {
-        assert!(steps(&agree(&place, &flags.join(" "), flags)) > 0, "{flags:?}");
+        assert!(steps(&agree(place, &flags.join(" "), flags)) > 0, "{flags:?}");
     }
+}
 
-    // What others do.
+/// Leaves the StatefulSet scaled down to two pods.
+fn plans_agree_on_what_others_have_done(place: &Place) {
     let name = place.name.clone();
     let label = "app.kubernetes.io/component=queue";
     place.kubectl(&["label", "service", &name, label, "--overwrite"]).expect(0);
-    assert_eq!(codes(&agree(&place, "a field of others", &[])), ["plan::conflict"]);
+    assert_eq!(codes(&agree(place, "a field of others", &[])), ["plan::conflict"]);
     let take = format!("Service/{name}:metadata.labels.app.kubernetes.io/component@kubectl-label");
-    assert!(steps(&agree(&place, "a field that is taken", &["--take", &take])) > 0);
+    assert!(steps(&agree(place, "a field that is taken", &["--take", &take])) > 0);
     place.apply(&["--take", &take]);
     let variable = json!({ "name": "ETCD_FORCE_NEW_CLUSTER", "value": "true" });
     let patch = json!([{ "op": "add", "path": "/spec/template/spec/containers/0/env/-", "value": variable }]);
     place.kubectl(&["patch", "statefulset", &name, "--type=json", "-p", &patch.to_string()]).expect(0);
-    assert_eq!(codes(&agree(&place, "a dangerous field", &[])), ["plan::dangerous_field"]);
+    assert_eq!(codes(&agree(place, "a dangerous field", &[])), ["plan::dangerous_field"]);
     place.kubectl(&["delete", "statefulset", &name, "--cascade=orphan"]).expect(0);
-    assert!(steps(&agree(&place, "no StatefulSet", &[])) > 0);
+    assert!(steps(&agree(place, "no StatefulSet", &[])) > 0);
     place.apply(&[]);
 
     place.kubectl(&["delete", "service", &name]).expect(0);
     place.kubectl(&["create", "service", "clusterip", &name, "--tcp=2379:2379"]).expect(0);
-    assert!(!codes(&agree(&place, "a Service of others", &[])).is_empty());
+    assert!(!codes(&agree(place, "a Service of others", &[])).is_empty());
     let adopt = format!("Service/{name}");
-    assert!(steps(&agree(&place, "a Service that is adopted", &["--adopt", &adopt])) > 0);
+    assert!(steps(&agree(place, "a Service that is adopted", &["--adopt", &adopt])) > 0);
     place.apply(&["--adopt", &adopt]);
 
     // What was asked for, and no longer is.
@@ -150,38 +154,66 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
     );
     place.apply(&[]);
     place.write(&steady(3));
-    let plan = agree(&place, "labels that go", &[]);
+    let plan = agree(place, "labels that go", &[]);
     assert!(plan.to_string().contains("metadata.labels.team"), "{plan:#}");
     place.kubectl(&["scale", "statefulset", &name, "--replicas=2"]).expect(0);
     wait_until("its pod is gone", 120, || place.pods().len() == 2);
     place.leader();
-    agree(&place, "scaled by hand", &[]);
+    agree(place, "scaled by hand", &[]);
+}
+
+fn apply_updates_the_recording(place: &Place) {
+    let state = place.file.with_file_name("state/offline.json");
+    let has_label = || fs::read_to_string(&state).expect("a recording").contains("\"team\": \"db\"");
+    assert!(!has_label());
+    place.write(&steady(3).replace("[cluster]", "labels = { team = \"db\" }\n[cluster]"));
+    place.apply(&[]);
+    assert!(has_label());
+    let status = run(&mut offline(place, "status", &["--against", "state"])).expect(0);
+    says(&status, &["state/offline.json", "quorum 2"]);
+
+    // An apply succeeds even if it cannot write the recording.
+    fs::remove_file(&state).expect("a file");
+    fs::create_dir(&state).expect("a folder");
+    place.write(&steady(3));
+    says(&place.apply(&[]), &["warning:", "state/offline.json"]);
+    fs::remove_dir(&state).expect("an empty folder");
+}
+
+/// Brings the third pod back with a hook that fails.
+fn recording_keeps_only_the_reason_of_a_failed_hook(place: &Place) {
+    let hook = json!({ "postStart": { "exec": { "command": ["sh", "-c", "PASSWORD=hunter2; exit 1"] } } });
+    let template = json!({ "spec": { "containers": [{ "name": "etcd", "lifecycle": hook }] } });
+    let patch = json!({ "spec": { "replicas": 3, "template": template } });
+    place.kubectl(&["patch", "statefulset", &place.name, "-p", &patch.to_string()]).expect(0);
+    // The pod only has this state for some seconds after each restart.
+    wait_until("a recording has the failed hook", 180, || {
+        let recording = place.tool("record", &["--out", "-"]).expect(0).stdout;
+        assert!(!recording.contains("hunter2"), "{recording}");
+        recording.contains("PostStartHookError")
+    });
+    for command in ["status", "plan"] {
+        let shown = place.tool(command, &[]);
+        assert!(!shown.stdout.contains("hunter2") && !shown.stderr.contains("hunter2"), "{shown:?}");
+    }
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn recordings_of_an_idle_cluster_are_byte_identical() {
-    let place = Place::applied("recorded", &steady(3));
-    let dir = place.file.parent().expect("a folder").to_owned();
-    let state = dir.join("state/recorded.json");
-    says(&place.tool("record", &[]).expect(0), &["Recorded: state/recorded.json"]);
-    let first = fs::read_to_string(&state).expect("a recording");
+fn soak_recordings_are_stable_and_give_the_same_plans_as_the_live_cluster() {
+    let place = Place::applied("offline", &steady(3));
+    place.tool("record", &[]).expect(0);
+    let recorded_at = Instant::now();
+    let first = fs::read_to_string(place.file.with_file_name("state/offline.json")).expect("a recording");
     println!("a recording of three members has {} bytes", first.len());
     assert!(first.len() < 60_000, "{}", first.len());
-    std::thread::sleep(Duration::from_secs(60));
-    assert_eq!(place.tool("record", &["--out", "-"]).expect(0).stdout, first);
     assert!(!first.contains("-----BEGIN") && !first.contains("\"tls.key\":"), "{first}");
 
-    // An apply writes it again, where it was before.
-    place.write(&steady(3).replace("[cluster]", "labels = { team = \"db\" }\n[cluster]"));
-    says(&place.apply(&[]), &["Recorded: state/recorded.json"]);
-    let second = fs::read_to_string(&state).expect("a recording");
-    assert!(second.contains("\"team\": \"db\"") && !first.contains("\"team\": \"db\""));
-    let status = run(&mut offline(&place, "status", &["--against", "state"])).expect(0);
-    says(&status, &["offline, against state/recorded.json", "healthy", "quorum 2"]);
+    plans_agree_on_what_the_user_asks_for(&place);
+    std::thread::sleep(Duration::from_secs(60).saturating_sub(recorded_at.elapsed()));
+    assert_eq!(place.tool("record", &["--out", "-"]).expect(0).stdout, first);
 
-    // What cannot be written is no failure of an apply.
-    fs::remove_file(&state).expect("a file");
-    fs::create_dir(&state).expect("a folder");
-    says(&place.apply(&[]), &["warning:", "`state/recorded.json` was not written"]);
+    apply_updates_the_recording(&place);
+    plans_agree_on_what_others_have_done(&place);
+    recording_keeps_only_the_reason_of_a_failed_hook(&place);
 }

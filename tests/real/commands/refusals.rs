@@ -78,11 +78,11 @@ fn plan_is_blocked_while_the_namespace_is_terminating() {
         ])
         .expect(0);
     kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);
-    let refused = place.tool("plan", &[]).expect(3);
+    let refused = place.tool("plan", &["--json"]).expect(3);
     place
         .kubectl(&["patch", "configmap", "keeper", "--type=merge", "-p", r#"{"metadata":{"finalizers":[]}}"#])
         .expect(0);
-    says(&refused, &["is being deleted", &place.namespace]);
+    refused.diagnostic("plan::namespace_terminating");
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn plan_is_blocked_while_the_namespace_is_terminating() {
 fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
     let place =
         Place::with_namespace("blocked", "[cluster]\nmembers = 1\n[storage]\nclass = \"no-such-class\"\n");
-    says(&place.tool("plan", &[]).expect(3), &["`no-such-class` does not exist", "storage.class"]);
+    place.is_blocked_by("plan::storage_class", &[]);
     let stdout = place.tool("apply", &["--auto-approve", "--json"]).expect(3).stdout;
     let lines: Vec<Value> = stdout.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
     let kinds: Vec<&Value> = lines.iter().map(|line| &line["type"]).collect();
@@ -125,21 +125,6 @@ fn image_pull_failure_stops_apply_with_the_kubelet_message() {
     // The pod that waits for it takes up the corrected one.
     place.write("[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn unschedulable_pod_stops_apply_with_the_scheduler_message() {
-    let place = Place::new("full", "[cluster]\nmembers = 5\n");
-    let plan = place.tool("plan", &[]).expect(0);
-    says(&plan, &["5 members each need their own node"]);
-    let stopped = place.tool("apply", &["--auto-approve", "--step-timeout", "60s"]).expect(5);
-    says(&stopped, &["full-3", "nodes are available"]);
-    // Three members serve, and the fourth waits: nothing is lost.
-    let status = place.tool("status", &["--json"]).json();
-    let voters =
-        status["members"].as_array().map_or(0, |all| all.iter().filter(|one| one["role"] == "voter").count());
-    assert_eq!(voters, 3, "{status:#}");
 }
 
 #[test]

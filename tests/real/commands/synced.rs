@@ -58,13 +58,13 @@ fn soak_sync_job_in_argo_cd_applies_only_the_plan_with_the_committed_digest() {
     commit(&place, &repository, &first);
     ends("Succeeded");
 
-    place.write(&members(3));
+    place.write(&members(2));
     commit(&place, &repository, &digest());
     ends("Succeeded");
-    place.is_settled(3);
+    place.is_settled(2);
 
     let pods = place.pods();
-    place.write(&members(5));
+    place.write(&members(3));
     commit(&place, &repository, &first);
     let failure = "jsonpath={.items[*].status.containerStatuses[0].state.terminated.exitCode}";
     let home = format!("{}-id", place.namespace);

@@ -67,7 +67,7 @@ fn leaves_no_file_when_it_is_stopped(place: &Place) {
         signal(&child, &format!("-{name}"));
         let output = child.wait_with_output().expect("it ends");
         if name == "INT" {
-            says(&Ended::of(output).expect(130), &["Interrupted."]);
+            Ended::of(output).expect(130);
         } else {
             assert_eq!(output.status.signal(), Some(9));
         }

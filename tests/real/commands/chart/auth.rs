@@ -1,8 +1,8 @@
 //! Tests Helm upgrades and rollbacks that disable auth or revoke a client.
 
-use super::{CHART, IMAGE, place, required::wait_for_jobs};
+use super::{CHART, IMAGE, ONE_MEMBER, place, required::wait_for_jobs};
 use crate::harness::{
-    kubernetes::{says, skip_unless_may_break},
+    kubernetes::skip_unless_may_break,
     s3::{SECRET, server, store_keys},
 };
 
@@ -14,9 +14,8 @@ fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not()
     let place = place("shop");
     store_keys(&place, SECRET);
     let helm = |verb: &str, values: &str| {
-        let ended = place.helm(&format!(
-            "{verb} shop {CHART} --set tool.image={IMAGE},storage.size=1Gi,placement.nodes=preferred {values}"
-        ));
+        let ended =
+            place.helm(&format!("{verb} shop {CHART} --set tool.image={IMAGE},{ONE_MEMBER} {values}"));
         wait_for_jobs(&place);
         ended
     };
@@ -28,7 +27,6 @@ fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not()
 
     helm("upgrade", "").expect(1);
     assert!(has_auth());
-    says(&place.by_name("status", ""), &["the plan lets every client read and write every key"]);
     let token = place.asks_for().expect("a token");
     helm("upgrade", &format!("--set {token}")).expect(0);
     assert!(!has_auth());
@@ -51,7 +49,7 @@ fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not()
 fn soak_chart_job_revokes_a_renamed_client_and_an_uninstall_keeps_the_revocation() {
     let place = place("shop");
     let helm_with_client = |verb: &str, name: &str| {
-        let values = format!("tool.image={IMAGE},storage.size=1Gi,placement.nodes=preferred");
+        let values = format!("tool.image={IMAGE},{ONE_MEMBER}");
         let client = format!("tls.users[0].name={name},tls.users[0].secret=client");
         place.helm(&format!("{verb} shop {CHART} --set {values} --set '{client}' --timeout 10m")).expect(0);
         wait_for_jobs(&place);

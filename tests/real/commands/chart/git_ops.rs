@@ -64,7 +64,7 @@ fn soak_argo_cd_scales_the_chart_and_stops_etcd_only_on_a_cascading_delete() {
     };
     describe(json!(["resources-finalizer.argocd.argoproj.io"]));
     application("patch", &["--type=merge", "-p", r#"{"spec":{"syncPolicy":{"automated":{"prune":false}}}}"#]);
-    for members in [3, 1] {
+    for members in [2, 1] {
         commit(members);
         comes_to(&place, members);
     }
@@ -101,11 +101,11 @@ fn soak_flux_manages_the_chart_and_needs_an_allowance_to_delete_data() {
     release(1, "", "InstallSucceeded");
     place.gets_the_applied_file();
     let load = Load::start(&place);
-    release(3, "", "UpgradeSucceeded");
-    release(2, "", "UpgradeFailed");
+    release(2, "", "UpgradeSucceeded");
+    release(1, "", "UpgradeFailed");
     let once = place.asks_for().expect("a refusal");
-    release(2, once.trim_start_matches("etcd.tool.allow.once="), "UpgradeSucceeded");
-    comes_to(&place, 2);
+    release(1, once.trim_start_matches("etcd.tool.allow.once="), "UpgradeSucceeded");
+    comes_to(&place, 1);
     lost_nothing(load, "Flux");
     place.kubectl(&["delete", "helmrelease/shop", "--timeout=180s"]).expect(0);
     assert!(place.is_stopped());

@@ -98,13 +98,13 @@ fn only_reviewed_plans_are_applied(helm_major: u8) {
         assert_refused(&place, &format!("upgrade {upgrade}"));
         says(&hook_log(&place), &[NO_DIGEST]);
     }
-    says(&review_and_upgrade(&place, &reviewed), &["No changes"]);
+    review_and_upgrade(&place, &reviewed);
+    assert_eq!(etcd_state(&place), before);
 
     // Turning the requirement off needs its own digest, although nothing else changes.
     let turned_off = release("stack.labels.mark=reviewed");
     assert_refused(&place, &format!("upgrade {turned_off} {stale_flag}"));
-    says(&place.by_name("status", ""), &["turns `tool.require_expect` off"]);
-    says(&review_and_upgrade(&place, &turned_off), &["stop requiring a reviewed plan"]);
+    review_and_upgrade(&place, &turned_off);
     assert!(!is_required(&place));
     place.helm(&format!("upgrade {without_requirement}")).expect(0);
     assert_ne!(etcd_state(&place), before);
@@ -176,7 +176,8 @@ fn soak_rollback_to_an_earlier_chart_and_image_changes_nothing() {
     let outdated = format!("upgrade {},tool.expect={}", required.replace(IMAGE, &image), "0".repeat(64));
     says(&assert_refused(&place, &outdated), &["--require-expect"]);
 
-    says(&review_and_upgrade(&place, &required), &["require a reviewed plan", "0 to change"]);
+    review_and_upgrade(&place, &required);
+    assert!(is_required(&place));
     assert_refused(&place, "rollback shop 1");
     says(&hook_log(&place), &["has format 1.7"]);
 

@@ -1,10 +1,10 @@
 //! Tests Helm upgrades and rollbacks that shorten the history of backups.
 
-use super::{CHART, place, required::wait_for_jobs};
+use super::{CHART, ONE_MEMBER, place, required::wait_for_jobs};
 use crate::{
     data::retention::back_up,
     harness::{
-        kubernetes::{says, skip_unless_may_break},
+        kubernetes::skip_unless_may_break,
         s3::{IMAGE, SECRET, server, store_keys},
     },
 };
@@ -18,7 +18,7 @@ fn soak_lower_keep_needs_a_token_but_a_rollback_after_a_failed_run_does_not() {
     store_keys(&place, SECRET);
     let helm = |verb: &str, values: &str| {
         let ended = place.helm(&format!(
-            "{verb} shop {CHART} --set tool.image={IMAGE},storage.size=1Gi,placement.nodes=preferred \
+            "{verb} shop {CHART} --set tool.image={IMAGE},{ONE_MEMBER} \
              --set backup.bucket=s3://backups,backup.endpoint=http://{},backup.image={IMAGE} \
              --set 'backup.secret=bucket,backup.schedule=0 0 29 2 *' --set {values}",
             server.address
@@ -37,14 +37,11 @@ fn soak_lower_keep_needs_a_token_but_a_rollback_after_a_failed_run_does_not() {
 
     helm("upgrade", "backup.keep=2").expect(1);
     assert!(keeps(28));
-    let status = place.by_name("status", "");
-    println!("{}", status.stderr);
-    says(&status, &["the plan lets scheduled backups delete older backups"]);
     let token = place.asks_for().expect("a token");
     helm("upgrade", &format!("backup.keep=2,{token}")).expect(0);
     assert!(keeps(2));
 
-    // No node accepts the first restarted member, so the run takes back the `keep` that it has raised.
+    // No node accepts the restarted member, so the run takes back the `keep` that it has raised.
     let unschedulable = "placement.node_selector.pool=nope --set-json 'tool.node_selector={}' --timeout 10m";
     helm("upgrade", &format!("backup.keep=28,{unschedulable}")).expect(1);
     assert!(keeps(2));

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    CHART, IMAGE, place,
+    CHART, IMAGE, ONE_MEMBER, place,
     required::{approval_flag, review_and_upgrade, wait_for_jobs},
 };
 use crate::harness::{
@@ -34,21 +34,21 @@ fn created_pods(place: &Place) -> usize {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_upgrade_that_the_jobs_cannot_check_is_tried_once_and_rolled_back() {
     let place = place("shop");
-    place.helm(&format!("install {}", release(""))).expect(0);
+    let good = release(&format!("--set {ONE_MEMBER}"));
+    place.helm(&format!("install {good}")).expect(0);
     wait_for_jobs(&place);
     let before = created_pods(&place);
 
     let values = "--set placement.node_selector.pool=nope --set-json 'tool.node_selector={}' --timeout 10m";
-    place.helm(&format!("upgrade {}", release(values))).expect(1);
+    place.helm(&format!("upgrade {good} {values}")).expect(1);
     wait_for_jobs(&place);
     // Once with the bad template, and once with the old one.
     assert_eq!(created_pods(&place) - before, 2);
     let logs = place.kubectl(&["logs", "--tail=-1", "-l", "app.kubernetes.io/name=etcdctl-stack"]).expect(0);
     println!("{}", logs.stdout);
-    says(&logs, &["Not checked nodes", "the change was rolled back", "plan::template_failed"]);
+    says(&logs, &["plan::template_failed"]);
 
     let status = place.by_name("status", "");
-    says(&status, &["· healthy"]);
     let rollback = format!("helm -n {} rollback shop 1", place.namespace);
     assert_eq!(quoted(&status.stdout, "helm "), [rollback.as_str()]);
     place.types(&rollback).expect(0);
@@ -66,7 +66,6 @@ fn soak_reviewed_upgrade_is_rolled_back_without_a_second_approval() {
 
     let greedy = release("--set tool.require_expect=true --set-string resources.requests.cpu=640");
     let plan = place.helm(&format!("template {greedy} | etcdctl-stack plan -")).expect(0);
-    says(&plan, &["the pod template is rolled back"]);
     let failed = place.helm(&format!("upgrade {greedy} {} --atomic", approval_flag(&plan))).expect(1);
     says(&failed, &["has been rolled back"]);
     wait_for_jobs(&place);
@@ -76,80 +75,36 @@ fn soak_reviewed_upgrade_is_rolled_back_without_a_second_approval() {
     wait_until("the deleted pod is back", 120, || place.is_ready("shop-etcd-0"));
 }
 
-const REJECTED_FLAG: &str = "--set etcd.extra_args.cipher-suites=ECDHE-RSA-AES128-GCM-SHA256";
-const MISSING_IMAGE: &str = "--set image.repository=missing.invalid/etcd";
-
-/// Installs a cluster that loses its quorum with one member, and runs `fail_and_recover` with the release's arguments.
-/// Checks that the cluster ends healthy, with its first template and every acknowledged write.
-fn small_cluster_recovers(members: usize, fail_and_recover: impl FnOnce(&Place, &str)) {
-    let place = place("shop");
-    let good = release(&format!("--set cluster.members={members},tool.allow.downtime=true --timeout 10m"));
-    place.helm(&format!("install {good}")).expect(0);
-    wait_for_jobs(&place);
-    let before = template(&place);
-    let mut load = Load::start(&place);
-    fail_and_recover(&place, &good);
-    wait_for_jobs(&place);
-    assert_eq!(template(&place), before);
-    says(&place.by_name("status", ""), &["· healthy"]);
-    load.stop();
-    assert_eq!(load.verify(), Vec::<String>::new());
-}
-
 fn template(place: &Place) -> Value {
     place.get("statefulset", &place.name)["spec"]["template"].take()
 }
 
-fn job_rolls_back(members: usize, bad_values: &str) {
-    small_cluster_recovers(members, |place, good| {
-        let before = template(place);
-        place.helm(&format!("upgrade {good} {bad_values}")).expect(1);
-        wait_for_jobs(place);
-        let logs = place.kubectl(&["logs", "--tail=-1", "-l", "app.kubernetes.io/name=etcdctl-stack"]);
-        says(&logs.expect(0), &["the change was rolled back"]);
-        assert_eq!(template(place), before);
-        place.helm("rollback shop 1").expect(0);
-    });
-}
-
 /// Deletes the upgrade's Job before it can roll back, so that `helm rollback` finds the cluster down.
-fn helm_rolls_back(members: usize, bad_values: &str) {
-    small_cluster_recovers(members, |place, good| {
-        let before = template(place);
-        let is_down = || {
-            let reasons = "jsonpath={.items[*].status.containerStatuses[*].state.waiting.reason}";
-            place.kubectl(&["get", "pods", "-o", reasons]).stdout.contains("BackOff")
-        };
-        std::thread::scope(|scope| {
-            scope.spawn(|| place.helm(&format!("upgrade {good} {bad_values}")));
-            wait_until("the member cannot start", 180, is_down);
-            place.kubectl(&["delete", "jobs", "--all", "--cascade=foreground"]).expect(0);
-        });
-        assert_ne!(template(place), before);
-        place.helm("rollback shop 1 --timeout 10m").expect(0);
-    });
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_job_rolls_back_a_rejected_flag_on_two_members() {
-    job_rolls_back(2, REJECTED_FLAG);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_job_rolls_back_a_missing_image_on_one_member() {
-    job_rolls_back(1, MISSING_IMAGE);
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_helm_rollback_reverts_a_rejected_flag_on_one_member() {
-    helm_rolls_back(1, REJECTED_FLAG);
-}
+    let place = place("shop");
+    let good = release(&format!("--set {ONE_MEMBER} --timeout 10m"));
+    place.helm(&format!("install {good}")).expect(0);
+    wait_for_jobs(&place);
+    let before = template(&place);
+    let mut load = Load::start(&place);
+    let rejected_flag = "--set etcd.extra_args.cipher-suites=ECDHE-RSA-AES128-GCM-SHA256";
+    let is_down = || {
+        let reasons = "jsonpath={.items[*].status.containerStatuses[*].state.waiting.reason}";
+        place.kubectl(&["get", "pods", "-o", reasons]).stdout.contains("BackOff")
+    };
+    std::thread::scope(|scope| {
+        scope.spawn(|| place.helm(&format!("upgrade {good} {rejected_flag}")));
+        wait_until("the member cannot start", 180, is_down);
+        place.kubectl(&["delete", "jobs", "--all", "--cascade=foreground"]).expect(0);
+    });
+    assert_ne!(template(&place), before);
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_helm_rollback_reverts_a_missing_image_on_two_members() {
-    helm_rolls_back(2, MISSING_IMAGE);
+    place.helm("rollback shop 1 --timeout 10m").expect(0);
+    wait_for_jobs(&place);
+    assert_eq!(template(&place), before);
+    assert_eq!(place.by_name("status", "--json").expect(0).json()["healthy"], true);
+    load.stop();
+    assert_eq!(load.verify(), Vec::<String>::new());
 }

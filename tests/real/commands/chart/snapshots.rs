@@ -1,6 +1,6 @@
 //! Tests releases whose data and snapshots are on the nodes' own disks.
 
-use super::{CHART, place};
+use super::{CHART, ONE_MEMBER, place};
 use crate::harness::{
     cleaning::Finally,
     kubernetes::{Ended, Place, fault, kubectl, run, says, skip_unless_may_break, try_fault, wait_until},
@@ -8,8 +8,7 @@ use crate::harness::{
 };
 
 fn install(place: &Place, values: &str) -> Ended {
-    let common = format!("tool.image={IMAGE},cluster.members=1,storage.size=1Gi,tool.allow.downtime=true");
-    place.helm(&format!("install shop {CHART} --set {common}{values}")).expect(0)
+    place.helm(&format!("install shop {CHART} --set tool.image={IMAGE},{ONE_MEMBER}{values}")).expect(0)
 }
 
 fn set_hibernate(place: &Place, value: bool) -> Ended {
@@ -32,12 +31,12 @@ fn soak_full_snapshot_pvc_is_named_listed_and_freed() {
 
     set_hibernate(&place, true).expect(1);
     let command = format!("etcdctl-stack backups -n {} shop-etcd --delete NAME", place.namespace);
-    says(&place.by_name("status", ""), &["PVC `shop-etcd-snapshots` is full", &command]);
-    says(&place.by_name("backups", "").expect(0), &["1 snapshot"]);
-    let path = place.by_name("backups", "--json").expect(0).json()[0]["path"].take();
-    let deleted =
-        place.by_name("backups", &format!("--auto-approve --delete {}", path.as_str().expect("a path")));
-    says(&deleted.expect(0), &["Deleted pvc://shop-etcd-snapshots/"]);
+    says(&place.by_name("status", ""), &["`shop-etcd-snapshots`", &command]);
+
+    let listed = place.by_name("backups", "--json").expect(0).json();
+    assert_eq!(listed.as_array().map(Vec::len), Some(1), "{listed:#}");
+    let path = listed[0]["path"].as_str().expect("a path");
+    place.by_name("backups", &format!("--auto-approve --delete {path}")).expect(0);
     set_hibernate(&place, true).expect(0);
 }
 
@@ -100,10 +99,6 @@ fn soak_alone_uninstall_leaves_etcd_running_if_karpenter_was_installed_after_the
     skip_unless_may_break!("Karpenter's CRD");
     let place = place("shop");
     assert!(!install(&place, "").stdout.contains("will leave etcd running"));
-    place.helm("uninstall shop").expect(0);
-    assert!(place.is_stopped());
-
-    install(&place, "");
     let pod = place.uid("pod", "shop-etcd-0");
     let is_served = || kubectl(&["get", "--raw", "/apis/karpenter.sh"]).code == 0;
     assert!(!is_served(), "this test would delete the cluster's own CRD");
