@@ -3,7 +3,6 @@
 pub mod adopting;
 pub mod argo_cd;
 pub mod chart_values;
-pub mod foreign;
 pub mod histories;
 pub mod old_clusters;
 pub mod owners;

@@ -41,10 +41,7 @@ fn adopt_flag_adopts_helm_and_kubectl_objects_without_a_forced_apply() {
     by_others(&place);
     let release = format!("Helm release `{}/etcd`", place.namespace);
     let refused = place.tool("plan", &[]).expect(3);
-    says(
-        &refused,
-        &["does not belong to this stack", "helm (Apply", &release, "--adopt Service/adopted-peer"],
-    );
+    says(&refused, &["plan::foreign_object", "helm (Apply", &release, "--adopt Service/adopted-peer"]);
 
     let plan = place.tool("plan", &[&ADOPT[..], &["--json"]].concat()).expect(0).json();
     let changes = plan["resource_changes"].as_array().cloned().unwrap_or_default();
@@ -52,8 +49,7 @@ fn adopt_flag_adopts_helm_and_kubectl_objects_without_a_forced_apply() {
         changes.iter().filter_map(|one| one.pointer("/adopting/0/from_manager")).collect();
     assert_eq!(from, ["kubectl-client-side-apply", "kubectl-create", "helm"], "{plan:#}");
     place.tool("apply", &[&ADOPT[..], &["--auto-approve"]].concat()).expect(0);
-    let again = place.tool("plan", &["--detailed-exitcode"]).expect(0);
-    says(&again, &["No changes"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
     let service = place.get("service", "adopted");
     assert_eq!(service["spec"]["ports"].as_array().map(Vec::len), Some(1), "{service:#}");
     for (kind, name) in [("service", "adopted"), ("service", "adopted-peer"), ("pdb", "adopted")] {
@@ -77,11 +73,11 @@ fn recreate_stateful_set(place: &Place) {
     place.kubectl_with(&set, &["create", "--field-manager=velero-server"]);
     let adopt = ["--adopt", "StatefulSet/adopted"];
     let planned = place.tool("plan", &adopt).expect(0);
-    says(&planned, &["adopted from velero-server", "No restart"]);
+    says(&planned, &["velero-server"]);
     place.tool("apply", &[&adopt[..], &["--auto-approve"]].concat()).expect(0);
     assert_eq!(place.pods(), pods, "no pod is another");
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
-    says(&place.tool("plan", &adopt).expect(3), &["already belongs to this stack"]);
+    place.is_blocked_by("plan::nothing_to_adopt", &adopt);
 }
 
 fn nothing_was_forced(place: &Place) {

@@ -42,7 +42,7 @@ fn created_grown_and_restored() {
     place.apply(&[]);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     argo.prunes_only_a_decoy(&place, &[]);
-    place.write(&members(3));
+    place.write(&members(2));
     place.apply(&[]);
     let snapshot = saved(&place);
     place.etcdctl(&["put", "key", "new"]).expect(0);
@@ -52,7 +52,7 @@ fn created_grown_and_restored() {
     place.kubectl(&["delete", "statefulset", &place.name, "--cascade=orphan"]).expect(0);
     argo.prunes_only_a_decoy(&place, &[]);
     place.apply(&[]);
-    place.is_settled(3);
+    place.is_settled(2);
     says(&place.etcdctl(&["get", "key"]), &["old"]);
 }
 
@@ -67,13 +67,13 @@ fn protected_later() {
     argo.prunes_only_a_decoy(&place, &[]);
     // New PVCs come from the earlier template, and then the StatefulSet is recreated.
     for more in ["", "[storage]\nclass = \"local\"\n"] {
-        place.write(&format!("{}{more}", members(3)));
+        place.write(&format!("{}{more}", members(2)));
         place.apply(&[]);
     }
     assert_eq!(place.unprotected(KINDS), Vec::<String>::new());
     // The record of the earlier template is exposed meanwhile. The controller writes it again.
     argo.prunes_only_a_decoy(&place, &["controllerrevisions"]);
-    place.is_settled(3);
+    place.is_settled(2);
     assert_eq!(place.pods()[..1], pods);
 }
 

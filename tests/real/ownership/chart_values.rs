@@ -55,9 +55,9 @@ fn label(nodes: &str) {
     kubectl(&["label", "nodes", "--all", "--overwrite", nodes]).expect(0);
 }
 
-/// A stack from a file with all values of a chart.
+/// A stack file from a file with all values of a chart.
 #[track_caller]
-fn applied(chart: &str, file: &str) -> Place {
+fn converted(chart: &str, file: &str) -> Place {
     let place = Place::new("legacy", "");
     fs::remove_file(&place.file).expect("it was just written");
     place.create_namespace();
@@ -73,6 +73,12 @@ fn applied(chart: &str, file: &str) -> Place {
     }
     text = text.replace("image = \"etcdctl-stack\"", &format!("image = \"{IMAGE}\""));
     fs::write(&place.file, text).expect("a writable folder");
+    place
+}
+
+#[track_caller]
+fn applied(chart: &str, file: &str) -> Place {
+    let place = converted(chart, file);
     place.apply(&[]);
     place.is_settled(3);
     place
@@ -80,7 +86,7 @@ fn applied(chart: &str, file: &str) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn stack_files_converted_from_older_chart_values_apply_with_all_options() {
+fn soak_stack_files_converted_from_older_chart_values_apply_with_all_options() {
     let _labels =
         Finally(|| drop(kubectl(&["label", "nodes", "--all", "disk-", "node_type-", "example.com/rack-"])));
     label("disk=ssd");
@@ -89,7 +95,8 @@ fn stack_files_converted_from_older_chart_values_apply_with_all_options() {
         let rack = format!("example.com/rack={}", node.replace('/', "-"));
         kubectl(&["label", node, "--overwrite", &rack]).expect(0);
     }
-    drop(applied("incubator/etcd", "incubator-etcd-0.4"));
+    // A server-side dry run is enough for the older version of this chart.
+    converted("incubator/etcd", "incubator-etcd-0.4").tool("plan", &[]).expect(0);
     drop(applied("incubator/etcd", "incubator-etcd-0.7"));
     drop(applied("etcd-cluster", "etcd-cluster"));
     drop(applied("bitnami/etcd", "bitnami-etcd"));

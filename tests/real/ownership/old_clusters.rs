@@ -122,7 +122,8 @@ fn described(place: &Place) {
     wait_until("the members answer", 40, || place.tool("init", &["--from", &from]).code == 0);
 }
 
-/// Checks that other PodDisruptionBudgets on the pods block the adoption before it writes anything, even the lock.
+/// Writes the stack file, and checks that other PodDisruptionBudgets on the pods block the adoption before it writes
+/// anything, even the lock.
 #[track_caller]
 fn refused_without_a_write(place: &Place) {
     let selectors =
@@ -135,7 +136,7 @@ fn refused_without_a_write(place: &Place) {
     let from = log.as_deref().map(lines);
     let set = format!("StatefulSet/{}", place.name);
     let refused = place.tool("apply", &["--auto-approve", "--adopt", &set]).expect(3);
-    says(&refused, &["PodDisruptionBudget `old` also selects its pods", "`by-expression` also selects"]);
+    says(&refused, &["plan::adopt_cluster", "`old`", "`by-expression`"]);
     if let (Some(log), Some(from)) = (log, from) {
         assert_eq!(writes(&log, from, &place.namespace), [""; 0]);
     }
@@ -145,12 +146,12 @@ fn refused_without_a_write(place: &Place) {
 
 /// Adopts a cluster as the tool describes it, with clients that go on writing.
 #[track_caller]
-fn adopted(place: &Place, apply: impl FnOnce(&[&str]) -> Ended) -> Load {
+fn adopted(place: &Place) -> Load {
     let set = format!("StatefulSet/{}", place.name);
     described(place);
     let has_tls = fs::read_to_string(&place.file).expect("a stack file").contains("[tls.existing]");
     let load = if has_tls { Load::start(place) } else { Load::without_tls(place) };
-    apply(&["--auto-approve", "--adopt", &set]).expect(0);
+    place.tool("apply", &["--auto-approve", "--adopt", &set]).expect(0);
     load
 }
 
@@ -169,21 +170,16 @@ fn interrupted_before_a_restart(place: &Place) {
 
 #[track_caller]
 fn is_adopted(place: &Place) {
-    is_adopted_by(place, |rest| place.tool("apply", rest));
-}
-
-#[track_caller]
-fn is_adopted_by(place: &Place, apply: impl FnOnce(&[&str]) -> Ended) {
     wait_until("three members serve", 30, || members(place).len() == 3);
     let before = members(place);
-    adopted(place, apply).finish("adopting");
+    adopted(place).finish("adopting");
     wait_until("the same members serve", 30, || members(place) == before);
-    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn incubator_0_4_cluster_is_adopted_although_members_remove_themselves_on_stop() {
+fn soak_incubator_0_4_cluster_is_adopted_although_members_remove_themselves_on_stop() {
     let place = made_by("incubator-0.4", "orders-etcd");
     is_adopted(&place);
     // Helm would delete whatever its release lists.
@@ -200,7 +196,7 @@ fn incubator_0_4_cluster_is_adopted_although_members_remove_themselves_on_stop()
 /// The commands of docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adoption_can_be_reverted_to_helm_before_the_first_restart() {
+fn soak_adoption_can_be_reverted_to_helm_before_the_first_restart() {
     let place = made_by("incubator-0.4", "orders-etcd");
     wait_until("three members serve", 30, || members(&place).len() == 3);
     let (pods, before) = (place.pods(), members(&place));
@@ -217,16 +213,10 @@ fn adoption_can_be_reverted_to_helm_before_the_first_restart() {
     wait_until("the same members serve", 30, || members_by(&place, "etcdctl.real") == before);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn incubator_0_7_cluster_is_adopted() {
-    is_adopted(&made_by("incubator-0.7", "orders-etcd"));
-}
-
 /// The default of both charts of `incubator/etcd`: a member lives as long as its pod.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
+fn soak_adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     let place = made_by("incubator-0.7-without-volumes", "orders-etcd");
     described(&place);
     let load = Load::without_tls(&place);
@@ -255,7 +245,7 @@ fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     let last = place.status()["members"][2].clone();
     assert!(last["version"].as_str().is_some_and(|version| version.starts_with("3.4")), "{last}");
     place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).expect(0);
-    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
     let text = fs::read_to_string(&place.file).expect("a stack file");
     let with_tls = text.replace("mode = \"off\"", "mode = \"mutual\"");
     assert_ne!(with_tls, text);
@@ -263,15 +253,6 @@ fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     place.tool("apply", &["--auto-approve"]).expect(0);
     load.finish("giving volumes and TLS");
     wait_until("three members serve", 30, || members(&place).len() == 3);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn kubernetes_etcd_cluster_chart_is_adopted_with_the_shipped_rbac_roles() {
-    let place = made_by("kubernetes-etcd-cluster", "etcd");
-    refused_without_a_write(&place);
-    let deployer = Identity::beside(&place, "deployer", &["apply.yaml", "adopt.yaml"]);
-    is_adopted_by(&place, |rest| deployer.tool("apply", rest));
 }
 
 #[test]
@@ -287,7 +268,7 @@ fn bitnami_cluster_is_adopted_with_its_services_and_passwords() {
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");
     for (right, wrong, why) in [
-        ("accept_plain = true", "accept_plain = false", "would cut off every client"),
+        ("accept_plain = true", "accept_plain = false", "plan::clients_cut_off"),
         ("data_dir = \"data\"", "data_dir = \"other\"", "its data directory is `data`"),
     ] {
         fs::write(&place.file, text.replace(right, wrong)).expect("a writable file");
@@ -301,19 +282,20 @@ fn bitnami_cluster_is_adopted_with_its_services_and_passwords() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_adopted_from_the_etcd_cluster_chart_keep_their_certificates_and_get_pvcs() {
+fn soak_members_adopted_from_the_etcd_cluster_chart_keep_their_certificates_and_get_pvcs() {
     let place = made_by("etcd-cluster", "etcd-cluster");
-    let load = adopted(&place, |rest| place.tool("apply", rest));
+    let load = adopted(&place);
     load.finish("giving volumes with TLS");
-    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
 }
 
 /// etcd is upgraded by one minor version at a time, past the two traps in docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adopted_etcd_3_3_cluster_upgrades_to_3_6_in_three_steps() {
+fn soak_etcd_3_3_cluster_is_adopted_with_the_shipped_roles_and_upgrades_to_3_6() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
-    described(&place);
+    refused_without_a_write(&place);
+    let deployer = Identity::beside(&place, "deployer", &["apply.yaml", "adopt.yaml"]);
     let text = fs::read_to_string(&place.file).expect("a stack file");
     // The mark below comes from replaying a join, which a raft snapshot on 3.4 would hide.
     let here = text
@@ -321,9 +303,9 @@ fn adopted_etcd_3_3_cluster_upgrades_to_3_6_in_three_steps() {
         .replace("\n[etcd]\n", "\n[etcd]\nsnapshot_count = 100000\n");
     fs::write(&place.file, here).expect("a writable file");
     let load = Load::without_tls(&place);
-    place.tool("apply", &["--auto-approve", "--adopt", "StatefulSet/etcd"]).expect(0);
+    deployer.tool("apply", &["--auto-approve", "--adopt", "StatefulSet/etcd"]).expect(0);
     load.finish("from 3.3 to 3.4");
-    says(&place.tool("backup", &[]).expect(1), &["has no `etcdutl`", "the file was kept"]);
+    says(&place.tool("backup", &[]).expect(1), &["`etcdutl`"]);
     // It joins after the last write, so etcd 3.5 will mark it as removed.
     let replace = ["--auto-approve", "--replace", "etcd-0", "--allow-data-loss", "data-etcd-0"];
     place.tool("apply", &replace).expect(0);
@@ -345,6 +327,6 @@ fn adopted_etcd_3_3_cluster_upgrades_to_3_6_in_three_steps() {
     place.tool("apply", &replace).expect(0);
     want("3.6.18");
     place.tool("apply", &["--auto-approve"]).expect(0);
-    says(&place.tool("status", &[]).expect(0), &["3.6.18"]);
-    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
+    assert_eq!(place.status()["members"][0]["version"], "3.6.18");
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
 }

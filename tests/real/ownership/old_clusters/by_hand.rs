@@ -34,16 +34,14 @@ fn keeps_the_wal_dir(place: &Place) {
     let text = fs::read_to_string(&place.file).expect("a stack file");
     place.tool("plan", &[&ADOPT[..], &["--allow-downtime"]].concat()).expect(0);
     fs::write(&place.file, text.replace("\nwal_dir = \"log\"", "\n")).expect("a writable file");
-    says(
-        &place.tool("plan", &ADOPT).expect(3),
-        &["its write-ahead log is in a separate folder, `/volume/log`"],
-    );
+    let refusal = place.is_blocked_by("plan::adopt_cluster", &ADOPT);
+    assert!(refusal.to_string().contains("/volume/log"), "{refusal:#}");
 }
 
 /// Its ConfigMap no longer has the folder, but the member still uses it.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adoption_detects_a_wal_dir_that_was_since_removed_from_the_config_map() {
+fn soak_adoption_detects_a_wal_dir_that_was_since_removed_from_the_config_map() {
     let place = running(&[("  MAX_TXN_OPS:", "  WAL_DIR: /volume/log\n  MAX_TXN_OPS:")]);
     let remove = r#"--patch=[{ "op": "remove", "path": "/data/WAL_DIR" }]"#;
     place.kubectl(&["patch", "configmap", "settings", "--type=json", remove]).expect(0);
@@ -58,7 +56,7 @@ fn adoption_detects_a_wal_dir_that_was_since_removed_from_the_config_map() {
 /// The script and the file that it writes could as well be inside the image.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adoption_detects_a_wal_dir_in_a_generated_config_file() {
+fn soak_adoption_detects_a_wal_dir_in_a_generated_config_file() {
     let script = r#"[sh, -c, 'printf "%s\n" "name: locks-0" "data-dir: /volume/data" "wal-dir: /volume/log"
             "listen-client-urls: http://0.0.0.0:2379" "advertise-client-urls: http://locks-0.locks:2379"
             "listen-peer-urls: http://0.0.0.0:2380" "initial-advertise-peer-urls: http://locks-0.locks:2380"
@@ -76,12 +74,12 @@ fn adoption_detects_a_wal_dir_in_a_generated_config_file() {
 /// At this level, the log does not show the start: as if it had been rotated.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn member_without_a_shell_is_adopted_after_adding_a_debug_container() {
+fn soak_member_without_a_shell_is_adopted_after_adding_a_debug_container() {
     let place = running(&[("  MAX_TXN_OPS:", "  LOG_LEVEL: warn\n  MAX_TXN_OPS:")]);
     fs::remove_file(&place.file).expect("a file of this test");
     let from = format!("{}/locks", place.namespace);
     let refused = place.tool("init", &["--from", &from]).expect(1);
-    says(&refused, &["`ConfigMap/settings` may set some", "its image has no shell"]);
+    says(&refused, &["`ConfigMap/settings`"]);
     let advice = refused.stderr.split('`').find_map(|part| part.strip_prefix("kubectl")).expect("a command");
     let advice = advice.replace("busybox", "localhost/old-etcd:3.4");
     kubectl(&advice.split_whitespace().collect::<Vec<_>>()).expect(0);
@@ -104,16 +102,13 @@ fn soak_adoption_is_blocked_when_the_data_directory_is_not_on_the_volume() {
         || place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(3);
     let unknown = adopts();
     println!("{}", unknown.stdout);
-    says(
-        &unknown,
-        &["`locks-0.etcd` and its working directory cannot be read", "do not delete", "--move-in"],
-    );
+    says(&unknown, &["plan::adopt_cluster", "`locks-0.etcd`", "--move-in"]);
     for advice in quoted(&unknown.stdout, "kubectl") {
         place.types(&advice.replace("busybox", "localhost/old-etcd:3.4")).expect(0);
     }
     wait_until("the member can be asked", 40, || !adopts().stdout.contains("relative path"));
     println!("{}", adopts().stdout);
-    says(&adopts(), &["/locks-0.etcd`, which is not on the volume", "do not delete", "--move-in"]);
+    says(&adopts(), &["plan::adopt_cluster", "/locks-0.etcd`", "--move-in"]);
     assert_eq!(place.pods(), pods);
 }
 
@@ -136,5 +131,5 @@ fn soak_adoption_of_host_path_data_is_blocked_and_suggests_move_in() {
     described(&place);
     let refused = place.tool("plan", &ADOPT).expect(3);
     println!("{}", refused.stdout);
-    says(&refused, &[&format!("in the directory `{dir}` of their nodes"), "--move-in"]);
+    says(&refused, &["plan::adopt_cluster", &dir, "--move-in"]);
 }

@@ -16,7 +16,7 @@ use crate::harness::{
 
 #[track_caller]
 fn adopted_once_flux_has_let_go(adoption: &Adoption<'_>) {
-    wait_until("Flux has let go", 120, || adoption.plan().stdout.contains("Apply it:"));
+    wait_until("Flux has let go", 120, || adoption.is_applicable());
     adoption.apply();
 }
 
@@ -38,12 +38,12 @@ fn from_a_kustomization() {
     serves(&place, 1);
 
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["Flux Kustomization", "still manages it"]);
+    says(&adoption.init, &["Flux Kustomization"]);
     types_the_steps(&place, &adoption);
     // Flux must not take the annotations off again.
     settings("second");
     wait_until("Flux prunes", 60, || place.uid("configmap", "first").is_empty());
-    says(&adoption.plan(), &["still manages it"]);
+    assert!(!adoption.is_applicable());
     fs::remove_file(dir.join("etcd.yaml")).expect("a file of this test");
     settings("third");
     adopted_once_flux_has_let_go(&adoption);
@@ -65,7 +65,7 @@ fn from_a_helm_release(is_subchart: bool) {
     place.kubectl(&["wait", "helmrelease/shop", "--for=condition=Ready", "--timeout=90s"]).expect(0);
 
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["Flux HelmRelease", "still manages it"]);
+    says(&adoption.init, &["Flux HelmRelease"]);
     types_the_steps(&place, &adoption);
     if is_subchart {
         flux.release(&json!({ "store": { "enabled": false } }));

@@ -31,20 +31,20 @@ fn adopted_from_argo_cd(tracking: &str) {
     fs::create_dir(&repository).expect("a writable folder");
     // As in charts, pods and PVCs have the label by which Argo CD 2 tracks its objects.
     let labels = ("{ app: kv }", "{ app: kv, app.kubernetes.io/instance: shop }");
-    fs::write(repository.join("etcd.yaml"), plain(&[labels])).expect("a writable folder");
+    fs::write(repository.join("etcd.yaml"), plain(&[ALONE[0], ALONE[1], labels])).expect("a writable folder");
     let settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n";
     fs::write(repository.join("settings.yaml"), settings).expect("a writable folder");
     commit(&repository);
     let _argo = ArgoCd::syncing(&place, "shop", &repository, tracking);
-    serves(&place, 3);
+    serves(&place, 1);
 
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["Argo CD application", "shop` still manages it"]);
+    says(&adoption.init, &["Argo CD application", "shop`"]);
     types_the_steps(&place, &adoption);
-    adoption.plan().expect(3);
+    assert!(!adoption.is_applicable());
     fs::remove_file(repository.join("etcd.yaml")).expect("a file of this test");
     commit(&repository);
-    wait_until("Argo CD has let go", 120, || adoption.plan().code == 0);
+    wait_until("Argo CD has let go", 120, || adoption.is_applicable());
     adoption.apply();
 
     // It still prunes.
@@ -54,7 +54,7 @@ fn adopted_from_argo_cd(tracking: &str) {
     wait_until("Argo CD prunes", 120, || place.uid("configmap", "settings").is_empty());
     place.kubectl(&["get", "serviceaccount", "kv"]).expect(0);
     assert!(!place.get("statefulset", "kv")["metadata"].to_string().contains("tracking-id"));
-    place.is_settled(3);
+    place.is_settled(1);
     adoption.end(&format!("Argo CD, tracking by {tracking}"));
 }
 

@@ -25,11 +25,13 @@ fn to_adopt() -> Place {
     place
 }
 
-fn steps_before_the_first_restart(place: &Place) -> Vec<String> {
+/// Returns the title of the last step before the first one whose title starts with these words.
+fn step_before(place: &Place, words: &str) -> String {
     let plan = place.tool("plan", &[&ADOPT[..], &["--json"]].concat()).expect(0).json();
     let steps = plan["steps"].as_array().expect("steps").iter();
-    let titles = steps.map(|step| step["title"].as_str().expect("a title").to_owned());
-    titles.take_while(|title| !title.starts_with("restart ")).collect()
+    let titles = Vec::from_iter(steps.map(|step| step["title"].as_str().expect("a title")));
+    let index = titles.iter().position(|title| title.starts_with(words)).expect(words);
+    titles[index - 1].to_owned()
 }
 
 fn release_after(place: &Place, step: &str) -> Ended {
@@ -50,16 +52,11 @@ fn assert_survives_the_deletion_of_each_pod(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_cluster_survives_new_pods_after_a_release_at_any_step_of_its_adoption() {
-    for number in 0.. {
+fn soak_cluster_survives_new_pods_after_a_release_before_or_after_its_stateful_set_is_replaced() {
+    for next_step in ["replace StatefulSet/", "restart "] {
         let place = to_adopt();
-        let steps = steps_before_the_first_restart(&place);
-        release_after(&place, &steps[number]);
+        release_after(&place, &step_before(&place, next_step));
         assert_survives_the_deletion_of_each_pod(&place);
-        if number + 1 == steps.len() {
-            assert!(steps.iter().any(|step| step.starts_with("replace StatefulSet/")), "{steps:#?}");
-            break;
-        }
     }
 }
 

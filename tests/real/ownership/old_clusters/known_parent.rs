@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 
 use super::{
     git_ops::{commit, types_the_steps},
-    printed::{Adoption, place, serves},
+    printed::{ALONE, Adoption, place, serves},
     subcharts::{enable_auth, parent, the_parent_reaches_etcd},
 };
 use crate::harness::{
@@ -29,7 +29,7 @@ enum Login {
 /// Writes the parent chart, and returns its directory.
 fn chart(place: &Place, login: Login) -> String {
     let labelled = "metadata: { name: kv, labels: { app.kubernetes.io/instance: shop } }";
-    let chart = parent(place, &[("metadata: { name: kv }", labelled)]);
+    let chart = parent(place, &[ALONE[0], ALONE[1], ("metadata: { name: kv }", labelled)]);
     let user = if login == Login::Password { "root" } else { "" };
     for (file, text) in [
         ("Chart.yaml", CHART),
@@ -43,7 +43,7 @@ fn chart(place: &Place, login: Login) -> String {
 }
 
 fn begin(place: &Place, login: Login) -> Adoption<'_> {
-    serves(place, 3);
+    serves(place, 1);
     if login == Login::Password {
         enable_auth(place);
     }
@@ -85,7 +85,7 @@ fn soak_printed_values_keep_an_argo_cd_application_connected_after_adoption() {
         let values = printed_values(&adoption.init.stderr);
         commit_values(values);
         let deployment_has = |text: &str| place.get("deployment", "web")["spec"].to_string().contains(text);
-        wait_until("Argo CD has synced", 120, || deployment_has(".svc:2379") && adoption.plan().code == 0);
+        wait_until("Argo CD has synced", 120, || deployment_has(".svc:2379") && adoption.is_applicable());
         assert_connected(&place);
         adoption.apply();
 

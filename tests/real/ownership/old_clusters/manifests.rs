@@ -20,14 +20,16 @@ fn running(manifest: &str, count: usize) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn member_with_a_custom_name_and_a_default_peer_url_and_a_wal_dir_is_adopted() {
+fn soak_member_with_a_custom_name_and_a_default_peer_url_and_a_wal_dir_is_adopted() {
     let peers = "            - --initial-advertise-peer-urls=http://$(POD).kv:2380\n            \
                  - --initial-cluster=kv-0=http://kv-0.kv:2380\n";
     let log = format!("{DATA}            - --wal-dir=/store/log\n");
     let changes = [(peers, ""), ("--name=$(POD)", "--name=solo"), (DATA, &log)];
     let place = running(&plain(&[&ALONE[..], &changes].concat()), 1);
     let adoption = Adoption::begin(&place);
-    says(&adoption.apply(), &["1 of 1 voter healthy", "change the peer URL of kv-0 from"]);
+    adoption.apply();
+    let list = place.etcdctl(&["member", "list"]).expect(0).stdout;
+    assert!(!list.contains("localhost:2380"), "{list}");
     adoption.end("a member named solo");
 }
 
@@ -64,7 +66,7 @@ fn soak_members_with_per_pod_services_are_adopted_once_pod_dns_names_resolve() {
     let manifest = plain(&[(".kv:2380", ":2380"), ("serviceName: kv", "serviceName: kv-pods")]);
     let place = running(&format!("{manifest}{}", ["kv-0", "kv-1", "kv-2"].map(service).concat()), 3);
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["to resolve, Service `kv-pods` must select"]);
+    says(&adoption.init, &["`kv-pods`"]);
     for command in quoted(&adoption.init.stderr, "kubectl") {
         place.types(&command).expect(0);
     }
@@ -85,7 +87,7 @@ fn soak_cluster_with_a_separate_wal_volume_migrates_by_backup_and_restore() {
     let place = running(&plain(&[&ALONE[..], &[(DATA, &log), (second, &both), mounts]].concat()), 1);
     place.etcdctl(&["put", "order", "kept"]).expect(0);
     let mut adoption = Adoption::begin(&place);
-    says(&adoption.init, &["`/store/fast/log`", "on the same volume", "stop the clients", "--no-drill"]);
+    says(&adoption.init, &["`/store/fast/log`", "--no-drill"]);
     adoption.load.stop();
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
     let new = Place::new("moved", &members(1));

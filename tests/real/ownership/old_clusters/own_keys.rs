@@ -48,14 +48,14 @@ fn soak_cluster_with_two_certificates_in_one_secret_is_adopted_without_downtime(
         fs::write(&place.file, text.replace("[tls.existing]\n", &format!("[tls.existing]\n{lines}")))
     };
     with("operator_secret = \"kv-root\"\n").expect("a writable file");
-    says(&plan(), &["its keys are tls.crt, tls.key", "`tls.existing.operator_keys`"]);
+    says(&plan(), &["`tls.existing.operator_keys`"]);
     with("operator_secret = \"kv-root\"\noperator_keys = {}\n").expect("a writable file");
     let (load, plan) = (Load::start(&place), plan().expect(0));
-    says(&plan, &["loses port metrics (2381)"]);
+    says(&plan, &["metrics (2381)"]);
     assert!(!plan.stdout.contains("--allow-downtime"), "{}", plan.stdout);
     place.types(after(&plan.stdout, "Apply it:")[0]).expect(0);
     load.finish("adopting two certificates in one Secret");
-    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
     says(&place.tool("connect", &["--", "etcdctl", "member", "list"]), &[".svc.cluster.local:2379"]);
     place.tool("backup", &[]).expect(0);
 }

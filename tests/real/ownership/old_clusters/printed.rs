@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::harness::{
-    kubernetes::{Ended, Place, says, wait_until},
+    kubernetes::{Ended, Place, wait_until},
     load::Load,
     typing::after,
 };
@@ -58,6 +58,12 @@ impl<'a> Adoption<'a> {
         self.place.types(after(&self.init.stdout, "then run: ")[0])
     }
 
+    /// Whether the plan prints a command that applies it. With one member, that command adds `--allow-downtime`, so
+    /// the exit code cannot tell.
+    pub fn is_applicable(&self) -> bool {
+        self.plan().stdout.contains("Apply it:")
+    }
+
     /// Runs the command that the plan prints, and gives that plan.
     #[track_caller]
     pub fn apply(&self) -> Ended {
@@ -71,7 +77,7 @@ impl<'a> Adoption<'a> {
     /// Nothing is left to do, and no acknowledged write is missing.
     #[track_caller]
     pub fn end(self, what: &str) {
-        says(&self.place.tool("plan", &[]).expect(0), &["No changes"]);
+        self.place.tool("plan", &["--detailed-exitcode"]).expect(0);
         self.load.finish(what);
     }
 }

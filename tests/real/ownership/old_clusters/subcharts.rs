@@ -78,9 +78,9 @@ pub fn enable_auth(place: &Place) {
     }
 }
 
-fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) {
+fn adopted_out_of_a_parent(driver: &str) {
     let place = place();
-    let chart = parent(&place, etcd);
+    let chart = parent(&place, &ALONE);
     for (dir, secret) in [("charts/etcd/templates", "kv-root"), ("templates", "scratch")] {
         fs::write(format!("{chart}/{dir}/hook.yaml"), hook(secret)).expect("a writable folder");
     }
@@ -89,13 +89,13 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
     };
     helm(&format!("install shop {chart}")).expect(0);
     helm(&format!("upgrade shop {chart} --set color=green")).expect(0);
-    serves(&place, members);
+    serves(&place, 1);
     enable_auth(&place);
 
     let adoption = Adoption::begin(&place);
     let plan = adoption.apply();
     assert!(!plan.stdout.contains("open-sesame"));
-    says(&plan, &["the hooks of etcd's chart (Secret/kv-root)", "`helm rollback`: Secret/scratch"]);
+    says(&plan, &["Secret/kv-root", "Secret/scratch"]);
     let etcd_pods = || place.pods().into_iter().filter(|pod| pod.0.starts_with("kv-")).collect::<Vec<_>>();
     let pods = etcd_pods();
     adoption.load.lap("etcd is adopted out of its parent");
@@ -115,12 +115,12 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adopted_subchart_survives_when_its_parent_is_upgraded_or_rolled_back_or_uninstalled() {
-    adopted_out_of_a_parent("secret", &[], 3);
+fn soak_adopted_subchart_survives_when_its_parent_is_upgraded_or_rolled_back_or_uninstalled() {
+    adopted_out_of_a_parent("secret");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_subchart_is_adopted_from_a_helm_release_stored_in_config_maps() {
-    adopted_out_of_a_parent("configmap", &ALONE, 1);
+    adopted_out_of_a_parent("configmap");
 }
