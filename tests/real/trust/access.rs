@@ -54,7 +54,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn user_can_read_only_its_prefix_while_auth_is_enabled() {
+fn soak_user_can_read_only_its_prefix_while_auth_is_enabled() {
     let file = |rest: &[&str]| [&[members(1).as_str(), READER], rest].concat().concat();
     let place = Place::applied("access", &file(&[]));
     for key in ["orders/1", "payments/1"] {
@@ -63,8 +63,7 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
 
     place.kubectl(&["create", "secret", "generic", "legacy", "--from-literal=password=first"]).expect(0);
     place.write(&file(&[AUTH, LEGACY]));
-    let plan = place.tool("plan", &[]).expect(3);
-    says(&plan, &["+ role orders", "+ user legacy", "~ auth", "off -> on", "--allow-downtime"]);
+    place.is_blocked_by("plan::needs_downtime", &[]);
     place.apply(&["--allow-downtime"]);
     place.is_settled(1);
     let read = place.as_reader(None, &["get", "--prefix", "orders/", "--print-value-only"]).expect(0);
@@ -77,7 +76,7 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     get("first").expect(0);
     let second = r#"{"stringData":{"password":"second"}}"#;
     place.kubectl(&["patch", "secret", "legacy", "-p", second]).expect(0);
-    says(&place.tool("plan", &[]).expect(3), &["change the password of user legacy"]);
+    place.is_blocked_by("plan::needs_downtime", &[]);
     place.apply(&["--allow-downtime"]);
     get("second").expect(0);
     says(&get("first").expect(2), &["authentication failed"]);
@@ -91,9 +90,7 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     assert!(etcdctl_stack::backup::snapshot::contents(snapshot.trim().as_ref()).has_auth);
 
     place.write(&file(&[]));
-    let refused = place.tool("apply", &["--auto-approve"]).expect(3);
-    println!("{}{}", refused.stdout, refused.stderr);
-    says(&refused, &["on -> off", "every client with a certificate", "--allow-delete Safeguard/auth"]);
+    says(&place.tool("apply", &["--auto-approve"]).expect(3), &["--allow-delete Safeguard/auth"]);
     says(&place.as_reader(None, &["get", "payments/1"]).expect(1), &["permission denied"]);
     place.apply(&["--allow-delete", "Safeguard/auth"]);
     place.is_settled(1);
@@ -102,12 +99,12 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
+fn soak_auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
     let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
     let place = Place::applied("asking", &file("[tls.client]\nmode = \"server\"\n"));
     place.write(&file(AUTH));
-    let first = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
-    says(&first, &["The remaining changes need a new plan", "enable auth"]);
+    // Enabling auth needs a second plan.
+    place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
     place.apply(&["--allow-downtime"]);
     place.is_settled(1);
     says(&place.as_reader(None, &["role", "list"]).expect(1), &["permission denied"]);
@@ -137,7 +134,7 @@ fn soak_password_set_while_auth_was_disabled_does_not_work_afterwards() {
 
     let refused = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(3);
     println!("{}{}", refused.stdout, refused.stderr);
-    says(&refused, &["someone else created the user `extra`", "--allow-delete Safeguard/auth-users"]);
+    says(&refused, &["`extra`", "--allow-delete Safeguard/auth-users"]);
     place.apply(&["--allow-downtime", "--allow-delete", "User/extra"]);
     place.is_settled(1);
     for user in ["root:planted", "extra:planted"] {

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, run, says, wait_until},
+    kubernetes::{Place, run, wait_until},
 };
 
 /// A root, a CA below it, and three Secrets of type `kubernetes.io/tls`: the key as
@@ -46,7 +46,7 @@ cat root.crt
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
+fn soak_clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
     let place = Place::applied("company", "[cluster]\nmembers = 1\n");
     let root = script(&place, CREATE_CA);
     place.write("[cluster]\nmembers = 1\n[tls.ca]\nsecret = \"company-ca\"\n");
@@ -70,12 +70,12 @@ fn script(place: &Place, script: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
+fn soak_members_use_external_certificates_and_a_ca_change_needs_downtime() {
     let existing = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n\
                     operator_secret = \"root-cert\"\n[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"\n\
                     client-cert-allowed-hostname = \"localhost\"\n";
     let place = Place::with_namespace("existing", &format!("{}{existing}", members(3)));
-    says(&place.tool("plan", &[]).expect(3), &["peer-cert` cannot be used: it does not exist"]);
+    place.is_blocked_by("plan::existing_certificate", &[]);
     issue(&place, "1");
     place.apply(&[]);
     place.is_settled(3);
@@ -99,7 +99,7 @@ fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     wait_until("the plan sees that members refuse each other", 30, || {
         place.tool("plan", &[]).stdout.contains("together")
     });
-    says(&place.tool("plan", &[]).expect(3), &["--allow-downtime", "have not loaded the current CAs"]);
+    place.is_blocked_by("plan::needs_downtime", &[]);
     assert_eq!(place.pods(), pods, "a member restarted by itself");
     place.apply(&["--allow-downtime"]);
     place.is_settled(3);
@@ -127,7 +127,7 @@ kubectl -n "$NAMESPACE" create secret generic peer-cert --dry-run=client -o yaml
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_peers_reject_other_certificates_from_a_shared_ca_but_accept_renewals() {
     let file = "[tls.existing]\npeer_secret = \"peer-cert\"\n[tls.peer]\ncheck_addresses = false\n";
-    let place = Place::with_namespace("shared", &format!("{}{file}", members(3)));
+    let place = Place::with_namespace("shared", &format!("{}{file}", members(2)));
     let dir = place.file.parent().expect("a folder");
     let issue = || script(&place, &format!("FOLDER={}\n{SHARED}", dir.display()));
     let is_accepted = |holder: &str| {
@@ -142,8 +142,8 @@ fn soak_peers_reject_other_certificates_from_a_shared_ca_but_accept_renewals() {
     let load = crate::harness::load::Load::start(&place);
     assert_eq!(["tls", "other"].map(is_accepted), [true, false]);
     issue();
-    place.apply(&["--restart"]);
-    place.is_settled(3);
+    place.apply(&["--restart", "--allow-downtime"]);
+    place.is_settled(2);
     assert_eq!(["tls", "other"].map(is_accepted), [true, false]);
     load.finish("a shared peer authority");
 }

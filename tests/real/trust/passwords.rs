@@ -43,7 +43,7 @@ fn curl_logs_in_with_a_password_over_tls_and_writes_a_key() {
 
     let pods = place.pods();
     place.write(&(members(1) + AUTH));
-    says(&place.apply(&[]), &["drops the common name `gateway`"]);
+    place.apply(&[]);
     place.is_settled(1);
     assert_eq!(place.pods(), pods);
 

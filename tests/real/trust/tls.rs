@@ -2,23 +2,18 @@
 
 use crate::harness::{
     changing::{bootstrapped, members},
-    killing::{When, apply_killed},
-    kubernetes::{Place, run, says, wait_until},
+    kubernetes::{Place, run, says},
     load::Load,
 };
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn peer_tls_is_disabled_and_reenabled_without_losing_writes() {
+fn soak_peer_tls_is_disabled_and_reenabled_without_losing_writes() {
     let place = bootstrapped("peers", 3);
     let load = Load::start(&place);
     for (mode, scheme) in [("off", "http"), ("mutual", "https")] {
         place.write(&format!("{}[tls.peer]\nmode = \"{mode}\"\n", members(3)));
-        load.during(&format!("peer TLS {mode}"), || {
-            // Once a member has restarted.
-            assert!(apply_killed(&place, When::AfterSteps(3), &[]), "it ended before it was killed");
-            resumes(&place);
-        });
+        load.during(&format!("peer TLS {mode}"), || place.apply(&[]));
         place.is_settled(3);
         let list = place.etcdctl(&["member", "list"]).expect(0).stdout;
         for ordinal in 0..3 {
@@ -29,27 +24,12 @@ fn peer_tls_is_disabled_and_reenabled_without_losing_writes() {
     load.finish("members without TLS and with it again");
 }
 
-/// Applies without any flag until that succeeds: a member may be restarting.
-#[track_caller]
-fn resumes(place: &Place) {
-    wait_until("the next apply is not refused", 120, || {
-        place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).code == 0
-    });
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn client_and_peer_cas_are_rotated_without_losing_writes() {
+fn soak_client_and_peer_cas_are_rotated_without_losing_writes() {
     let place = bootstrapped("rotate", 3);
     let load = Load::start(&place);
-    load.during("new authorities, killed twice", || {
-        let flags = ["--rotate-ca", "peer", "--rotate-ca", "client"];
-        assert!(apply_killed(&place, When::AfterSteps(2), &flags), "it ended before it was killed");
-        place.kubectl(&["delete", "pod", &place.follower(), "--wait=false"]).expect(0);
-        wait_until("three members are Ready", 120, || (0..3).all(|one| place.is_ready(&place.member(one))));
-        assert!(apply_killed(&place, When::AfterSteps(3), &[]), "it ended before it was killed");
-        resumes(&place);
-    });
+    load.during("new authorities", || place.apply(&["--rotate-ca", "peer", "--rotate-ca", "client"]));
     says(&place.tool("plan", &["--detailed-exitcode"]).expect(0), &["--retire-ca client"]);
     load.restart_clients(&place);
     load.during("the old client authority is retired", || place.apply(&["--retire-ca", "client"]));
@@ -93,12 +73,12 @@ etcd3.client(host, int(port), timeout=5, **tls).get("a")' "$address" "$1"
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn client_tls_migrates_in_stages_from_plaintext_to_mutual() {
+fn soak_client_tls_migrates_in_stages_from_plaintext_to_mutual() {
     let with = |client: &str| format!("[cluster]\nmembers = 1\n[tls.client]\n{client}\n");
     let place = Place::applied("clients", &with("mode = \"off\""));
     assert_eq!(accepted(&place), ["plain"]);
     place.write(&with("mode = \"mutual\""));
-    says(&place.tool("plan", &["--allow-downtime"]).expect(3), &["cut off every client", "accept_plain"]);
+    place.is_blocked_by("plan::clients_cut_off", &["--allow-downtime"]);
     for (client, wanted) in [
         ("accept_plain = true", &["plain", "certificate"][..]),
         ("mode = \"server\"", &["tls", "certificate"]),

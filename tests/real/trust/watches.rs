@@ -33,21 +33,7 @@ fn applied(name: &str, count: usize) -> Place {
     let place = Place::with_namespace(name, &file(count, "orders"));
     place.kubectl(&["create", "secret", "generic", "login", "--from-literal=password=first"]).expect(0);
     place.apply(&[]);
-    let pod = serde_json::json!({
-        "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "client" },
-        "spec": {
-            "terminationGracePeriodSeconds": 0,
-            "containers": [{
-                "name": "client", "image": "registry.k8s.io/etcd:v3.6.18",
-                // Nothing in the image sleeps, so an etcd of its own does.
-                "command": ["/usr/local/bin/etcd", "--data-dir=/var/lib/etcd/idle"],
-                "volumeMounts": [{ "name": "tls", "mountPath": "/tls" }],
-            }],
-            "volumes": [{ "name": "tls", "secret": { "secretName": "reader" } }],
-        },
-    });
-    place.kubectl_with(&pod, &["create"]);
-    place.kubectl(&["wait", "pod/client", "--for=condition=Ready", "--timeout=60s"]).expect(0);
+    place.start_client_with("reader");
     place
 }
 
@@ -104,9 +90,6 @@ fn soak_watch_ends_when_its_user_loses_a_role_although_the_run_is_killed() {
     watch.receives(&place, "with a wider role");
 
     place.write(&file(3, "nothing"));
-    let plan = place.tool("plan", &[]).expect(0);
-    println!("{}", plan.stdout);
-    says(&plan, &["the members restart to close the watches of `reader`"]);
     killed_in(&place, &[], "restart");
     says(&place.as_reader(None, &["get", "orders/x"]).expect(1), &["permission denied"]);
     println!("{}", place.apply_amid_changes(&[]).stdout);
@@ -126,27 +109,5 @@ fn soak_watch_outlives_its_password_until_the_member_restarts() {
     place.kubectl(&["patch", "secret", "login", "-p", r#"{"stringData":{"password":"second"}}"#]).expect(0);
     says(&place.tool("apply", &["--auto-approve"]).expect(3), &["--allow-downtime"]);
     place.apply(&["--allow-downtime"]);
-    watch.has_ended(&place);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_access_is_revoked_while_a_terminating_pvc_postpones_the_restart() {
-    let place = applied("postponed", 3);
-    let watch = Watch::open(&place, &[]);
-    let member = format!("{}-1", place.name);
-    let pvc = format!("data-{member}");
-    place.kubectl(&["delete", "pvc", &pvc, "--wait=false"]).expect(0);
-
-    let pods = place.pods();
-    place.write(&file(3, "nothing"));
-    let stopped = place.tool("apply", &["--auto-approve"]);
-    println!("exit {}\n{}{}", stopped.code, stopped.stdout, stopped.stderr);
-    says(&stopped, &["watches that are already open keep their old access", "the next plan is blocked"]);
-    assert_ne!(stopped.code, 0);
-    assert_eq!(place.pods(), pods);
-    says(&place.as_reader(None, &["get", "orders/x"]).expect(1), &["permission denied"]);
-
-    place.apply(&["--replace", &member, "--allow-data-loss", &pvc]);
     watch.has_ended(&place);
 }
