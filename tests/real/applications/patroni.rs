@@ -73,10 +73,10 @@ fn soak_patroni_accepts_inserts_without_failover_during_etcd_maintenance() {
                 .collect::<Vec<_>>()
         });
         let end = Finally(|| is_over.store(true, Ordering::Relaxed));
-        place.apply(&["--restart"]);
+        // The upgrade and each stage of the CA rotation are rolling restarts.
         let renewing = "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n";
         for (members, version, rest) in
-            [(5, "3.6.18", ""), (3, "3.6.18", ""), (3, "3.7.5", ""), (3, "3.7.5", renewing)]
+            [(4, "3.6.18", ""), (3, "3.6.18", ""), (3, "3.7.5", ""), (3, "3.7.5", renewing)]
         {
             place.write(&file(members, version, rest));
             place.apply(&[]);

@@ -85,17 +85,18 @@ fn all_work(place: &Place, shop: &Place, round: u8) {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_application_recipes_work_after_a_restart_and_a_ca_rotation_and_a_restore() {
     let shop = shop();
-    let place = Place::applied("orders", &recipe("Applications", "toml").replace("shop", &shop.namespace));
+    let user = recipe("Applications", "toml").replace("shop", &shop.namespace);
+    let place = Place::applied("orders", &format!("[cluster]\nmembers = 1\n{user}"));
     shop.gets(recipe("etcdctl", "yaml"));
     shop.works("hello", || has(&place, "/app/hello") == "world");
     start(&shop);
     all_work(&place, &shop, 1);
     let snapshot = saved(&place);
-    // This restarts every member.
-    place.apply(&["--rotate-ca", "client"]);
+    // This restarts the member.
+    place.apply(&["--rotate-ca", "client", "--allow-downtime"]);
     all_work(&place, &shop, 2);
     start(&shop);
-    place.apply(&["--retire-ca", "client"]);
+    place.apply(&["--retire-ca", "client", "--allow-downtime"]);
     all_work(&place, &shop, 3);
     place.apply(&[&["--restore", &snapshot], &ALLOWED[..]].concat());
     all_work(&place, &shop, 4);

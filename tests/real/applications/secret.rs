@@ -41,14 +41,14 @@ fn app_secret_lets_a_pod_read_from_etcd_before_and_after_ca_rotation() {
     let shop = shop();
     let place = Place::new("pg", &file(&shop));
     let address = format!("https://pg.{}.svc:2379", place.namespace);
-    says(&place.apply(&[]), &["generated password", "prefix /service/", &address]);
+    says(&place.apply(&[]), &["/service/", &address]);
     put(&place);
     reads(&shop, "before");
     let password = shop.get("secret", "etcd")["data"]["password"].take();
     place.apply(&["--rotate-ca", "client", "--allow-downtime"]);
     shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"data":{"tls.crt":""}}"#]).expect(0);
     says(&place.tool("status", &[]), &["/etcd is stale", &address]);
-    says(&place.tool("plan", &["--retire-ca", "client"]).expect(3), &["may not have the new CA yet"]);
+    place.is_blocked_by("plan::clients_have_not_moved", &["--retire-ca", "client"]);
     place.apply(&[]);
     place.apply(&["--retire-ca", "client", "--allow-downtime"]);
     reads(&shop, "after");

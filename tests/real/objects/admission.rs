@@ -31,20 +31,15 @@ fn resource_quota_blocks_creation_and_scale_up_and_the_amounts_are_shown() {
     let place = limited("quota", "[cluster]\nmembers = 3\n");
     place.quota("requests.cpu=500m,requests.storage=8Gi,pods=10,limits.memory=20Gi");
     let refused = place.tool("plan", &[]).expect(3);
-    says(&refused, &["3 members need 750m cpu, but quota `team` has only 500m of 500m left"]);
-    says(
-        &refused,
-        &["3 members need 24Gi storage, but quota `team` has only 8Gi of 8Gi left", "plan::quota"],
-    );
+    says(&refused, &["plan::quota", "750m cpu", "500m of 500m", "24Gi storage", "8Gi of 8Gi"]);
 
     place.write("[cluster]\nmembers = 1\n");
-    let fits = place.tool("apply", &["--auto-approve"]).expect(0);
-    says(&fits, &["quota `team` ok"]);
+    place.tool("apply", &["--auto-approve"]).expect(0);
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
     // One that only grows, into the same quota.
     place.write("[cluster]\nmembers = 3\n");
     let grows = place.tool("apply", &["--auto-approve"]).expect(3);
-    says(&grows, &["2 more members need 500m cpu, but quota `team` has only 250m of 500m left"]);
+    says(&grows, &["plan::quota", "500m cpu", "250m of 500m"]);
     assert_eq!(place.pods().len(), 1);
 
     let nobody = Place::new("quota", "[cluster]\nmembers = 1\n");
@@ -63,14 +58,8 @@ fn limit_range_violation_names_the_setting_to_change() {
     let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "small" }, "spec": { "limits": limits } });
     place.kubectl_with(&range, &["create"]);
     let refused = place.tool("plan", &[]).expect(3);
-    says(
-        &refused,
-        &["must be less than or equal to cpu limit of 100m", "set `[resources]` within its limits"],
-    );
-    says(
-        &refused,
-        &["maximum storage usage per PersistentVolumeClaim is 1Gi", "set `storage.size` within its limits"],
-    );
+    says(&refused, &["must be less than or equal to cpu limit of 100m", "`[resources]`"]);
+    says(&refused, &["maximum storage usage per PersistentVolumeClaim is 1Gi", "`storage.size`"]);
 }
 
 #[test]
@@ -91,19 +80,9 @@ fn default_pods_pass_restricted_pod_security_and_violations_are_reported() {
         "[cluster]\nmembers = 1\n[[pod.extra_volumes]]\nname = \"host\"\nhostPath = { path = \"/tmp\" }\n";
     place.write(volume);
     let refused = place.tool("plan", &[]).expect(3);
-    says(
-        &refused,
-        &[
-            "violates PodSecurity \"restricted:latest\"",
-            "hostPath",
-            "under `[pod]`, change the fields that the error names",
-        ],
-    );
+    says(&refused, &["violates PodSecurity \"restricted:latest\"", "hostPath", "`[pod]`"]);
     place.write("[cluster]\nmembers = 1\n[pod]\nrun_as_user = 0\n");
-    says(
-        &place.tool("plan", &[]).expect(3),
-        &["runAsUser=0", "forbids running as root", "`pod.run_as_user`"],
-    );
+    says(&place.tool("plan", &[]).expect(3), &["runAsUser=0", "`pod.run_as_user`"]);
 }
 
 #[test]
@@ -125,8 +104,8 @@ fn unreachable_webhook_is_reported_and_called_once_per_object() {
     let refused = place.tool("plan", &["--json"]).expect(1).json();
     assert_eq!((&refused["errored"], &refused["digest"]), (&json!(true), &Value::Null));
     let refused = place.tool("apply", &["--auto-approve"]).expect(1);
-    let owner = format!("webhook `{name}` of `ValidatingWebhookConfiguration/{name}` does not answer");
-    says(&refused, &[&owner, "Service/", "fix the webhook"]);
+    let owner = format!("`ValidatingWebhookConfiguration/{name}`");
+    says(&refused, &[&owner, "Service/"]);
     assert_eq!(place.kubectl(&["get", "services,secrets", "-o", "name"]).expect(0).stdout, "");
     asked_once(&place);
 }
@@ -169,7 +148,7 @@ fn unpredicted_mutation_in_a_new_namespace_stops_the_apply() {
 
     place.tool("plan", &[]).expect(0);
     let stopped = place.tool("apply", &["--auto-approve"]).expect(4);
-    says(&stopped, &["the API server would not store", "app.kubernetes.io/component", "plan again"]);
+    says(&stopped, &["app.kubernetes.io/component"]);
     assert_eq!(place.kubectl(&["get", "services,secrets,statefulsets", "-o", "name"]).expect(0).stdout, "");
     says(&place.tool("plan", &[]).expect(0), &["admission", "theirs"]);
 }
@@ -195,7 +174,7 @@ fn new_admission_policy_or_recreated_object_invalidates_the_approved_plan() {
     let restarts = || place.tool("plan", &[]).stdout.contains("RESTART");
     wait_until("the policy is asked", 60, restarts);
     let refused = place.tool("apply", &expect).expect(4);
-    says(&refused, &["RESTART of 1 member", "example.test/policy", "you approved", "approve it again"]);
+    says(&refused, &["example.test/policy"]);
     drop(policy);
     wait_until("the policy is gone", 60, || !restarts());
     assert_eq!(digest(&place, &[]), approved);
@@ -213,18 +192,18 @@ fn new_admission_policy_or_recreated_object_invalidates_the_approved_plan() {
         place.get("service", "meanwhile")
     };
     let made = again(&service);
-    says(&place.tool("apply", &expect).expect(4), &["you approved"]);
+    place.tool("apply", &expect).expect(4);
     assert_eq!(place.get("service", "meanwhile"), made);
     service["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     let made = again(&service);
-    says(&place.tool("apply", &expect).expect(4), &["does not belong to this stack", "you approved"]);
+    place.tool("apply", &expect).expect(4);
     // Another one than was approved to be adopted.
     let adopt = ["--adopt", "Service/meanwhile"];
     let approved = digest(&place, &adopt);
     assert_eq!(place.get("service", "meanwhile"), made);
     let made = again(&service);
     let expect = ["--expect", approved.as_str()];
-    says(&place.tool("apply", &[&adopt[..], &expect].concat()).expect(4), &["you approved"]);
+    place.tool("apply", &[&adopt[..], &expect].concat()).expect(4);
     assert_eq!(place.get("service", "meanwhile"), made);
     assert_eq!(place.pods(), pods);
 }

@@ -73,12 +73,12 @@ fn soak_apply_waits_for_the_autoscaler_when_a_member_needs_a_new_node() {
     pools.put(&lost, "gone");
     let _spare = spare_host_volume(&place);
     let replace = ["--replace", "scaled-1", "--allow-data-loss", "all"];
-    says(&place.tool("plan", &replace).expect(3), &["plan::no_node", "set `autoscaler = true`"]);
+    place.is_blocked_by("plan::no_node", &replace);
     place.write(&pools.file("old", "autoscaler = true"));
     pools.grow_during(&place, &replace, "old", 1);
 
     place.write(&pools.file("new", ""));
-    says(&place.tool("plan", &[]).expect(3), &["plan::no_node", "set `autoscaler = true`"]);
+    place.is_blocked_by("plan::no_node", &[]);
     place.write(&pools.file("new", "autoscaler = true"));
     pools.grow_during(&place, &[], "new", 3);
     assert_eq!(place.etcdctl(&["get", "order", "--print-value-only"]).expect(0).stdout.trim(), "first");

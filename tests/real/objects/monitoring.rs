@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, kubectl, says},
+    kubernetes::{Place, kubectl},
 };
 
 /// The kinds, without the operator's own checks.
@@ -49,7 +49,7 @@ fn alert_rules_use_only_metrics_that_members_export() {
     kinds(&place);
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "monitoring.yaml"]);
     deployer.tool("apply", &["--auto-approve"]).expect(0);
-    says(&deployer.tool("plan", &[]).expect(0), &["No changes"]);
+    deployer.tool("plan", &["--detailed-exitcode"]).expect(0);
     let rules = place.kubectl(&["get", "prometheusrule", "watched", "-o", "json"]).expect(0).json();
     assert_eq!(rules["metadata"]["labels"]["release"], "prometheus");
     let alerts = rules["spec"]["groups"][0]["rules"].as_array().expect("alerts").iter();

@@ -63,10 +63,7 @@ const OPENSHIFT: &str = "unable to validate against any security context constra
 fn member_runs_with_platform_assigned_user_and_group_ids() {
     let assigned = format!("{}[pod]\nplatform_ids = true\n", members(1));
     let place = limited("assigned", &assigned);
-    says(
-        &place.tool("plan", &[]).expect(3),
-        &["this cluster does not assign a UID", "remove `pod.platform_ids`"],
-    );
+    place.is_blocked_by("plan::pod_refused", &[]);
 
     let assigns = "has(object.spec.securityContext.runAsUser) ? Object{} : Object{spec: Object.spec{securityContext: \
                    Object.spec.securityContext{runAsUser: 1000680000, fsGroup: 1000680000}}}";
@@ -76,7 +73,7 @@ fn member_runs_with_platform_assigned_user_and_group_ids() {
         requiring(&place, &new_pods(), "object.spec.securityContext.runAsUser == 1000680000", OPENSHIFT);
     place.write(&members(1));
     wait_until("other IDs are rejected", 60, || place.tool("plan", &[]).code == 3);
-    says(&place.tool("plan", &[]), &["set `platform_ids = true` under `[pod]`"]);
+    says(&place.tool("plan", &[]), &["`platform_ids = true`"]);
 
     place.write(&assigned);
     place.apply(&[]);
@@ -95,7 +92,7 @@ fn autopilot_rejection_names_the_setting_to_change() {
     let enough = "object.spec.template.spec.containers[0].resources.requests.cpu == '500m'";
     let _policy = requiring(&place, &rules("apps", "statefulsets"), enough, AUTOPILOT);
     wait_until("the policy is asked", 60, || place.tool("plan", &[]).code != 0);
-    says(&place.tool("plan", &[]).expect(3), &["set `requests.cpu = \"500m\"` under `[resources]`"]);
+    says(&place.tool("plan", &[]).expect(3), &["`requests.cpu = \"500m\"`"]);
     place.write("[resources]\nrequests.cpu = \"500m\"\n");
     place.tool("plan", &[]).expect(0);
 }

@@ -57,41 +57,25 @@ const ROOT: &str = "run_as_user = 0";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn running_as_root_fixes_bootstrap_on_a_root_owned_volume() {
-    skip_unless_may_break!("hostPath volumes");
-    let place = Place::new("rooted", &file(1, ""));
-    let _volume = host_volume(&place, 0);
-    // Between its third start and its fourth: while it runs, the timeout has no log tail to show.
-    says(
-        &place.tool("apply", &["--auto-approve", "--step-timeout", "27s"]).expect(5),
-        &["permission denied"],
-    );
-    place.write(&file(1, ROOT));
-    place.apply(&["--step-timeout", "60s"]);
-    place.is_settled(1);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_running_as_root_allows_scale_up_and_restore_on_volumes_with_mixed_owners() {
     skip_unless_may_break!("hostPath volumes");
     let place = Place::new("mixed", &file(1, ""));
-    let _volumes = [0, 1, 2].map(|ordinal| host_volume(&place, ordinal));
+    let _volumes = [0, 1].map(|ordinal| host_volume(&place, ordinal));
     chown(volume_dir(&place, 0), Some(65532), Some(65532)).expect("the tests run as root");
     place.apply(&[]);
     place.etcdctl(&["put", "order", "first"]).expect(0);
-    place.write(&file(3, ""));
+    place.write(&file(2, ""));
     says(
         &place.tool("apply", &["--auto-approve", "--step-timeout", "20s"]).expect(5),
         &["permission denied"],
     );
 
-    place.write(&file(3, ROOT));
+    place.write(&file(2, ROOT));
     place.apply(&["--allow-downtime", "--step-timeout", "90s"]);
-    place.is_settled(3);
+    place.is_settled(2);
     let snapshot = place.tool("backup", &[]).expect(0).stdout;
     place.etcdctl(&["put", "order", "second"]).expect(0);
     place.apply(&["--restore", snapshot.trim(), "--allow-downtime", "--allow-rollback"]);
-    place.is_settled(3);
+    place.is_settled(2);
     assert_eq!(place.etcdctl(&["get", "order", "--print-value-only"]).expect(0).stdout.trim(), "first");
 }

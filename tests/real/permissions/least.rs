@@ -206,7 +206,7 @@ pub fn only_logs_give_the_cause(place: &Place, flags: &[&str], cut: &str) {
 
 /// Webhooks last: nothing can be planned beside them.
 fn nothing_too_many(trial: &Trial<'_>) {
-    assert!(says(&trial.who.tool("plan", &[]).expect(0), "No changes."));
+    trial.who.tool("plan", &["--detailed-exitcode"]).expect(0);
     assert!(!says(&trial.who.tool_on(&trial.other, "plan", &[]).expect(0), "Not checked"));
     trial.destroys().expect(0);
     trial.edit();
@@ -229,14 +229,14 @@ fn nothing_too_many(trial: &Trial<'_>) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn plan_only_role_has_no_unnecessary_permission() {
+fn soak_plan_only_role_has_no_unnecessary_permission() {
     let place = Place::new("least", LEAST);
     nothing_too_many(&Trial::new(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]));
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn apply_role_has_no_unnecessary_permission() {
+fn soak_apply_role_has_no_unnecessary_permission() {
     let place = Place::new("least", LEAST);
     let trial = Trial::new(&place, "deployer", &["apply.yaml"]);
     assert!(trial.fails_with_an_event());

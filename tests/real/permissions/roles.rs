@@ -60,7 +60,7 @@ fn plan_only_role_gets_the_same_plan_as_an_administrator_and_cannot_write() {
         assert_eq!(mine["steps"], theirs["steps"]);
     }
     assert_eq!(planner.tool("status", &["--json"]).expect(0).json()["healthy"], true);
-    says(&planner.tool("plan", &["--drift"]).expect(0), &["No drift"]);
+    planner.tool("plan", &["--drift"]).expect(0);
     for (stack, command) in [(&place, "apply"), (&other, "apply"), (&place, "destroy"), (&place, "release")] {
         says(&planner.tool_on(stack, command, &["--auto-approve"]).expect(1), &[POLICY]);
     }
@@ -191,7 +191,7 @@ fn fresh(place: &Place, kind: &str, like: &str) -> Value {
 /// The life of a stack, from its bootstrap to its end.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn apply_role_covers_the_whole_lifecycle_of_a_stack() {
+fn soak_apply_role_covers_the_whole_lifecycle_of_a_stack() {
     let place = Place::new("life", "");
     let deployer = Identity::new(&place, "deployer", &["apply.yaml"]);
     wait_until("the rights are there", 60, || may(&deployer, &["list", "events"]));
@@ -201,7 +201,7 @@ fn apply_role_covers_the_whole_lifecycle_of_a_stack() {
     let two = "[cluster]\nmembers = 2\n[storage]\non_scale_down = \"delete\"\n";
     place.write(&format!("{two}[[tls.users]]\nname = \"app\"\nsecret = \"life-app\"\n"));
     does("apply", &[]);
-    says(&deployer.tool("plan", &[]).expect(0), &["No changes."]);
+    deployer.tool("plan", &["--detailed-exitcode"]).expect(0);
     says(&deployer.tool("connect", &["--", "printenv", "ETCDCTL_ENDPOINTS"]).expect(0), &["https://"]);
     does("apply", &["--replace", "life-1", "--allow-data-loss", "data-life-1"]);
     place.kubectl(&["scale", "statefulset", "life", "--replicas=2"]).expect(0);

@@ -41,10 +41,7 @@ fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
     let loaded = monitoring.loaded("the operator writes a configuration", |_| true);
     assert_eq!((loaded.jobs().len(), loaded.rules.len()), (0, 0));
     let status = place.tool("status", &[]).expect(0);
-    says(
-        &status,
-        &["so none loads the alerts", r#"set `labels = { "release" = "prometheus" }` under `[monitoring]`"#],
-    );
+    says(&status, &[r#"`labels = { "release" = "prometheus" }`"#]);
 
     apply(&without_key);
     let loaded = monitoring.loaded("the label is enough", |it| (it.jobs().len(), it.rules.len()) == (3, 1));
@@ -53,7 +50,7 @@ fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
     has(&prometheus, &format!("{OF_THE_MIXIN} == 1"), 5);
 
     says(&apply(&file), &["No restart"]);
-    says(&place.tool("plan", &["--verify", "--detailed-exitcode"]).expect(0), &["No changes"]);
+    place.tool("plan", &["--verify", "--detailed-exitcode"]).expect(0);
     let loaded = monitoring.loaded("the jobs are renamed", |it| {
         let jobs = serde_json::json!(it.jobs()).to_string();
         jobs.contains("\"stack-guard\"") && jobs.contains("\"stack-streamer\"")

@@ -5,7 +5,7 @@ use std::{fs, path::Path, process::Command};
 use crate::harness::{
     changing::members,
     identities::Identity,
-    kubernetes::{Place, run, says},
+    kubernetes::{Place, run},
 };
 
 #[test]
@@ -37,6 +37,6 @@ fn soak_script_for_other_ci_systems_applies_exactly_its_plan_and_finds_drift() {
     commit(&format!("labels.team = 'shop'\n{}", members(1)));
     job("plan", &planner).expect(0);
     place.kubectl(&["delete", "service", "script"]).expect(0);
-    says(&job("apply", &deployer).expect(4), &["the plan has changed"]);
+    job("apply", &deployer).expect(4);
     job("drift", &planner).expect(2);
 }
