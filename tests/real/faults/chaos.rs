@@ -16,86 +16,65 @@ use crate::harness::{
     load::Load,
 };
 
-/// One change of a running stack of three or five.
+/// One change of a running stack, and what goes wrong during it.
 struct Operation {
     name: &'static str,
     members: usize,
     flags: &'static [&'static str],
     /// After how many steps something goes wrong.
     steps: usize,
+    /// Returns the member that it hit.
+    harm: fn(&Place) -> String,
 }
 
 const OPERATIONS: [Operation; 4] = [
-    Operation { name: "3 -> 5", members: 5, flags: &[], steps: 1 },
-    Operation { name: "5 -> 4", members: 4, flags: &[], steps: 2 },
-    Operation { name: "4 -> 3", members: 3, flags: &[], steps: 1 },
-    Operation { name: "restart", members: 3, flags: &["--restart"], steps: 1 },
+    Operation { name: "3 -> 5", members: 5, flags: &[], steps: 1, harm: kill_the_leader },
+    Operation { name: "5 -> 4", members: 4, flags: &[], steps: 2, harm: delete_a_follower },
+    Operation { name: "4 -> 3", members: 3, flags: &[], steps: 0, harm: delete_the_leader },
+    Operation { name: "restart", members: 3, flags: &["--restart"], steps: 1, harm: kill_the_leader },
 ];
 
-/// Does the same harm in the middle of each operation. What it does names the
-/// member that it hit.
-fn amid_operations(place: &Place, harm: impl Fn() -> String) {
-    place.apply(&[]);
-    let load = Load::start(place);
-    for Operation { name, members: count, flags, steps } in OPERATIONS {
+fn delete_a_follower(place: &Place) -> String {
+    // The lowest ordinals never leave.
+    let follower = if place.leader() == place.member(0) { place.member(1) } else { place.member(0) };
+    place.kubectl(&["delete", "pod", &follower, "--wait=false"]).expect(0);
+    follower
+}
+
+fn delete_the_leader(place: &Place) -> String {
+    let leader = place.leader();
+    place.kubectl(&["delete", "pod", &leader, "--wait=false"]).expect(0);
+    leader
+}
+
+fn kill_the_leader(place: &Place) -> String {
+    // A member that is restarting may be gone before it is killed.
+    let mut leader = String::new();
+    wait_until("a leader is killed", 60, || {
+        leader = place.leader();
+        try_fault(&["kill", &place.namespace, &leader, "KILL"]).code == 0
+    });
+    leader
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_killing_or_deleting_a_member_during_each_operation_loses_no_writes() {
+    skip_unless_may_break!("a killed process");
+    let place = bootstrapped("harmed", 3);
+    let load = Load::start(&place);
+    for Operation { name, members: count, flags, steps, harm } in OPERATIONS {
         place.write(&members(count));
         let mut hit = String::new();
-        let what = format!("{name}, harm after {steps} steps");
-        let ended = load.during(&what, || place.apply_while(flags, steps, || hit = harm()));
+        let ended = load.during(&format!("{name}, harm after {steps} steps"), || {
+            if steps == 0 {
+                hit = harm(&place);
+                return place.apply_amid_changes(flags);
+            }
+            place.apply_while(flags, steps, || hit = harm(&place))
+        });
         place.recovers(&ended, &[&hit, "leader", "healthy"], count);
         load.lap("and until it is as the file says");
     }
     load.finish("harm amid four operations");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_deleting_a_follower_pod_during_each_operation_loses_no_writes() {
-    let place = Place::new("deleted", &members(3));
-    amid_operations(&place, || {
-        // The lowest one never leaves; a restart may be deleting it just now.
-        let leader = place.leader();
-        let follower = if leader == place.member(0) { place.member(1) } else { place.member(0) };
-        let delete = ["delete", "pod", &follower, "--wait=false"];
-        wait_until("a follower is deleted", 60, || place.kubectl(&delete).code == 0);
-        follower
-    });
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn killing_the_leader_during_each_operation_loses_no_writes() {
-    skip_unless_may_break!("a killed process");
-    let place = Place::new("killed", &members(3));
-    amid_operations(&place, || {
-        // One that is leaving may be gone before it is killed.
-        let mut leader = String::new();
-        wait_until("a leader is killed", 60, || {
-            leader = place.leader();
-            try_fault(&["kill", &place.namespace, &leader, "KILL"]).code == 0
-        });
-        leader
-    });
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_deleting_the_leader_pod_before_each_operation_loses_no_writes() {
-    let place = bootstrapped("before", 3);
-    let load = Load::start(&place);
-    for Operation { name, members: count, flags, .. } in OPERATIONS {
-        place.write(&members(count));
-        let leader = place.leader();
-        place.kubectl(&["delete", "pod", &leader, "--wait=false"]).expect(0);
-        let ended = load.during(name, || place.apply_amid_changes(flags));
-        // A run that was refused took no intent along.
-        let ended = if ended.code == 3 && !flags.is_empty() {
-            wait_until("the old leader is back", 120, || place.is_ready(&leader));
-            place.apply(flags)
-        } else {
-            ended
-        };
-        place.recovers(&ended, &[&leader, "leader", "healthy"], count);
-    }
-    load.finish("a leader deleted before four operations");
 }

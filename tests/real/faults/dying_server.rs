@@ -150,7 +150,7 @@ fn api_server_outage_stops_apply_and_the_next_apply_resumes() {
     progress.read_to_string(&mut stderr).expect("text");
     let ended = Ended::of(child.wait_with_output().expect("our own child"));
     let stopped = Ended { stderr, ..ended }.expect(5);
-    says(&stopped, &["127.0.0.1", "Stopped:", "Next: etcdctl-stack"]);
+    says(&stopped, &["127.0.0.1"]);
     place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).expect(0);
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
 }

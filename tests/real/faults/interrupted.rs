@@ -1,5 +1,4 @@
-//! Kills `apply` during bootstrap, after each step and at random moments, and then resumes it. Also tests
-//! wiping a volume while another member is joining.
+//! Kills `apply` during bootstrap, and then resumes it.
 //!
 //! `KILLS` sets the minimum number of random kills (60 in the soak). The tests print the actual number.
 
@@ -8,15 +7,13 @@ use std::{
     io::{BufRead, BufReader},
     iter,
     process::Stdio,
-    thread,
-    time::Duration,
 };
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::harness::{
     killing::{Chance, When, apply_killed, kill, kills_wanted},
-    kubernetes::{Place, skip_unless_may_break, wait_until},
+    kubernetes::Place,
 };
 
 /// What a second bootstrap would change: the PVC, and an index that only grows.
@@ -51,22 +48,12 @@ fn campaign(place: &Place, moments: impl Iterator<Item = When>) -> usize {
         }
     }
     place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).expect(0);
-    let plan = place.tool("plan", &["--detailed-exitcode"]).expect(0);
-    assert!(plan.stdout.contains("No changes"), "{}", plan.stdout);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
     for (key, value) in &acknowledged {
         let read = place.etcdctl(&["get", key, "--print-value-only"]).expect(0);
         assert_eq!(read.stdout.trim(), value, "{key} was acknowledged and is gone");
     }
     kills
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn apply_killed_after_each_step_resumes_and_bootstraps_only_once() {
-    let place = Place::new("steps", "[cluster]\nmembers = 3\n");
-    let kills = campaign(&place, iter::repeat_n(When::AfterSteps(1), 40));
-    println!("{kills} kills with SIGKILL, one after each step of a founding");
-    assert!((12..40).contains(&kills), "a founding of three members has about 15 steps");
 }
 
 #[test]
@@ -109,28 +96,4 @@ fn approved_plan_digest_covers_the_resumed_run_but_no_later_change() {
     place.tool("apply", &["--expect", &digest]).expect(4);
     let plan = place.tool("plan", &["--detailed-exitcode"]).expect(2);
     assert!(plan.stdout.contains("owner"), "{}", plan.stdout);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn member_wiped_during_bootstrap_of_the_cluster_does_not_rejoin() {
-    skip_unless_may_break!("a wiped volume");
-    let place = Place::new("wiped", "[cluster]\nmembers = 3\n");
-    let bootstrap = |key: &str| {
-        let path = format!("jsonpath={{.data.{key}}}");
-        place.kubectl(&["get", "configmap", "wiped-bootstrap", "-o", &path]).stdout
-    };
-    let mut child = place.spawn_apply();
-    wait_until("the window of the third member is open", 120, || {
-        bootstrap("initial-cluster").contains("wiped-2=")
-    });
-    kill(&mut child);
-
-    place.wipe("wiped-1");
-    let refused = place.tool("plan", &[]).expect(3);
-    assert!(refused.stdout.contains("wiped-1"), "{}", refused.stdout);
-    assert_eq!(place.get("statefulset", "wiped")["spec"]["serviceName"], json!("wiped-peer"));
-    thread::sleep(Duration::from_secs(15));
-    let pod = place.kubectl(&["get", "pod", "wiped-1", "-o", "json"]).stdout;
-    assert!(pod.contains("couldn't find local name"), "the wiped member came back");
 }

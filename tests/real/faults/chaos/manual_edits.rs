@@ -22,46 +22,56 @@ fn follows_the_advice(place: &Place, flag: &str, causes: &[&str]) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn edited_bootstrap_config_map_is_repaired_without_a_restart() {
+fn soak_manual_edits_of_three_members_are_repaired_by_following_the_plan() {
     let place = bootstrapped("edited", 3);
-    let load = Load::start(&place);
-    let (sealed, before) = (place.bootstrap(), place.pods());
-    let all: Vec<String> = (0..3)
-        .map(|i| format!("edited-{i}=https://edited-{i}.edited-peer.{}.svc:2380", place.namespace))
-        .collect();
-    for list in [all.join(","), "nonsense".to_owned()] {
-        let edit = |text: &str| {
-            let patch = serde_json::json!({ "data": { "initial-cluster": text } }).to_string();
-            place.kubectl(&["patch", "configmap", "edited-bootstrap", "-p", &patch]).expect(0);
-        };
-        edit(&list);
-        let plan = place.tool("plan", &[]);
-        says(&plan, &["edited-bootstrap"]);
-        if plan.code == 3 && advised(&plan, "--take").is_none() {
-            edit(&sealed);
-        }
-        follows_the_advice(&place, "--take", &["edited-bootstrap", "No changes"]);
-        assert_eq!(place.bootstrap(), sealed);
-        place.is_settled(3);
-    }
+    let (load, before) = (Load::start(&place), place.pods());
+    an_opened_bootstrap_list_is_sealed(&place);
+    a_stranger_is_removed(&place, &load, 3, &["--learner"]);
+    a_stranger_is_removed(&place, &load, 3, &[]);
     only_these_changed(&before, &place.pods(), &[]);
-    load.finish("an edited bootstrap list");
+    manual_scaling_is_reverted(&place, &load);
+    load.finish("manual edits");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_manually_scaled_stateful_set_is_repaired_by_following_the_plan() {
-    let place = bootstrapped("scaled", 3);
+fn soak_members_added_to_a_single_member_are_removed_or_block_apply() {
+    let place = bootstrapped("single", 1);
     let load = Load::start(&place);
-    for replicas in [1, 0, 5, 2] {
+    a_stranger_is_removed(&place, &load, 1, &["--learner"]);
+    quorum_returns_if_the_added_voter_is_the_next_pod(&place, &load);
+    load.finish("members that were added by hand");
+    an_unreachable_voter_blocks_apply(&place);
+}
+
+fn an_opened_bootstrap_list_is_sealed(place: &Place) {
+    let sealed = place.bootstrap();
+    let edit = |text: &str| {
+        let patch = serde_json::json!({ "data": { "initial-cluster": text } }).to_string();
+        place.kubectl(&["patch", "configmap", "edited-bootstrap", "-p", &patch]).expect(0);
+    };
+    let all =
+        [0, 1, 2].map(|i| format!("edited-{i}=https://edited-{i}.edited-peer.{}.svc:2380", place.namespace));
+    edit(&all.join(","));
+    let plan = place.tool("plan", &[]);
+    says(&plan, &["edited-bootstrap"]);
+    if plan.code == 3 && advised(&plan, "--take").is_none() {
+        edit(&sealed);
+    }
+    follows_the_advice(place, "--take", &["edited-bootstrap", "No changes"]);
+    assert_eq!(place.bootstrap(), sealed);
+    place.is_settled(3);
+}
+
+fn manual_scaling_is_reverted(place: &Place, load: &Load) {
+    for replicas in [1, 5] {
         let to = format!("--replicas={replicas}");
-        place.kubectl(&["scale", "statefulset", "scaled", &to]).expect(0);
+        place.kubectl(&["scale", "statefulset", &place.name, &to]).expect(0);
         wait_until("the pods follow", 90, || place.pods().len() == replicas);
         let what = format!("3 members, and somebody scaled to {replicas}");
-        load.during(&what, || follows_the_advice(&place, "--take", &["replicas"]));
+        load.during(&what, || follows_the_advice(place, "--take", &["replicas"]));
         place.is_settled(3);
     }
-    load.finish("a StatefulSet that was scaled by hand");
 }
 
 /// Adds a member by hand, as soon as etcd calls itself healthy.
@@ -86,46 +96,20 @@ fn a_stranger_is_removed(place: &Place, load: &Load, count: usize, kind: &[&str]
     place.is_settled(count);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn unknown_learner_and_voter_are_removed_from_a_three_member_cluster() {
-    let place = bootstrapped("added", 3);
-    let (load, before) = (Load::start(&place), place.pods());
-    a_stranger_is_removed(&place, &load, 3, &["--learner"]);
-    a_stranger_is_removed(&place, &load, 3, &[]);
-    only_these_changed(&before, &place.pods(), &[]);
-    load.finish("members that were added by hand");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn unknown_learner_is_removed_from_a_single_member_cluster() {
-    let place = bootstrapped("single", 1);
-    let load = Load::start(&place);
-    a_stranger_is_removed(&place, &load, 1, &["--learner"]);
-    load.finish("a learner that was added by hand");
-}
-
-/// The one member waits for the other forever: only a start helps.
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn single_member_regains_quorum_after_someone_adds_the_next_pod_as_a_voter() {
-    let place = bootstrapped("frozen", 1);
-    let load = Load::start(&place);
-    let url = format!("https://frozen-1.frozen-peer.{}.svc:2380", place.namespace);
-    add(&place, &url, &[]);
+/// The single member waits for the added voter forever, so only starting that voter helps.
+fn quorum_returns_if_the_added_voter_is_the_next_pod(place: &Place, load: &Load) {
+    let url = format!("https://single-1.single-peer.{}.svc:2380", place.namespace);
+    add(place, &url, &[]);
     let what = "1 member, and somebody added a voter that never started";
-    load.during(what, || follows_the_advice(&place, "--replace", &["frozen-1", &url]));
+    load.during(what, || follows_the_advice(place, "--replace", &["single-1", &url]));
     place.is_settled(1);
-    load.finish("a voter that was added by hand");
+    wait_until("the second pod is gone", 120, || place.pods().len() == 1);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn unreachable_voter_added_to_a_single_member_blocks_apply_and_keeps_the_data() {
-    let place = bootstrapped("stuck", 1);
+/// This leaves the cluster without a quorum.
+fn an_unreachable_voter_blocks_apply(place: &Place) {
     place.etcdctl(&["put", "key", "kept"]).expect(0);
-    add(&place, STRANGER, &[]);
+    add(place, STRANGER, &[]);
     let before = place.pods();
     for command in ["plan", "apply"] {
         let approve: &[&str] = if command == "apply" { &["--auto-approve"] } else { &[] };

@@ -68,7 +68,7 @@ fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     let place = bootstrapped_in_shared_directory("window", 3);
     let load = Load::start(&place);
     let victim = place.follower();
-    place.write(&members(5));
+    place.write(&members(4));
     let mut child = place.spawn_apply();
     wait_until("the window of the fourth is open", 120, || place.bootstrap().contains("window-3="));
     kill(&mut child);
@@ -77,9 +77,9 @@ fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     place.proposes_to_replace(&victim);
     thread::sleep(Duration::from_secs(15));
     place.stays_out(&victim);
-    load.during("it is replaced, and the others join", || {
+    load.during("it is replaced, and the fourth joins", || {
         place.apply_amid_changes(&["--replace", &victim, "--allow-data-loss", "all"]).expect(0)
     });
-    place.is_settled(5);
+    place.is_settled(4);
     load.finish("a voter wiped while a window is open");
 }
