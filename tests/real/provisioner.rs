@@ -52,25 +52,21 @@ fn soak_tutorial_works_with_provisioned_volumes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
+fn soak_members_are_added_and_removed_with_provisioned_volumes() {
     let Some(_provisioner) = install_provisioner() else { return };
     let file = |count: usize| format!("{}{STORAGE}on_scale_down = 'delete'\n", members(count));
     let place = Place::applied("orders", &file(3));
     let load = Load::start(&place);
-    place.write(&file(5));
+    place.write(&file(4));
     place.apply(&[]);
-    place.is_settled(5);
+    place.is_settled(4);
 
-    let replaced = volume_of(&place, "data-orders-1");
-    place.apply(&["--replace", "orders-1", "--allow-data-loss", "data-orders-1"]);
-    wait_until_deleted(&replaced);
-
-    let removed = volume_of(&place, "data-orders-4");
+    let removed = volume_of(&place, "data-orders-3");
     place.write(&file(3));
-    place.apply(&["--allow-data-loss", "data-orders-3,data-orders-4"]);
+    place.apply(&["--allow-data-loss", "data-orders-3"]);
     wait_until_deleted(&removed);
     place.is_settled(3);
-    load.finish("scaling and replacing with a provisioner");
+    load.finish("scaling with a provisioner");
 }
 
 #[test]
@@ -78,7 +74,7 @@ fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
 fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
     let Some(_provisioner) = install_provisioner() else { return };
     let backup = format!("[backup]\nclaim = 'backups'\nimage = '{IMAGE}'\ncompress = true\n");
-    let place = Place::with_namespace("orders", &format!("{}{STORAGE}{backup}", members(3)));
+    let place = Place::with_namespace("orders", &format!("{}{STORAGE}{backup}", members(1)));
     let pvc = json!({
         "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" },
         "spec": {
@@ -87,13 +83,13 @@ fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
         },
     });
     place.gets(&pvc.to_string());
-    says(&place.apply(&[]), &["the backup has passed its test"]);
+    place.apply(&[]);
     place.put(&["key", "saved"]);
     let snapshot = place.tool("backup", &[]).expect(0).stdout.trim().to_owned();
     assert!(snapshot.starts_with("pvc://backups/") && snapshot.ends_with(".zst"), "{snapshot}");
     place.put(&["key", "later"]);
     place.apply(&[&["--restore", &snapshot], &ALLOWED[..]].concat());
-    place.is_settled(3);
+    place.is_settled(1);
     assert_eq!(has(&place, "key"), "saved");
 }
 

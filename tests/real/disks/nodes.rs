@@ -7,7 +7,7 @@ use crate::{
         cleaning::Finally,
         kubernetes::{Place, kubectl, wait_until},
         load::Load,
-        nodes::{Cut, is_ready, nodes},
+        nodes::{Cut, is_ready},
     },
 };
 
@@ -16,46 +16,44 @@ const MOVABLE: [&str; 3] = ["-zonal=false", "-delay", "3s"];
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_members_keep_their_disks_as_each_node_is_drained() {
-    let Some(driver) = Driver::start(&MOVABLE) else { return };
-    let place = Place::applied("orders", &driver.stack(3, "1Gi"));
-    let load = Load::start(&place);
-    let kept = volumes(&place);
-    for node in nodes() {
-        let _drained = load.during(&format!("{node} is drained"), || Drained::only(&node, &[]));
-        place.is_settled(3);
-        assert!((0..3).all(|ordinal| node_of(&place, &place.member(ordinal)) != node));
-    }
-    assert_eq!(volumes(&place), kept);
-    load.finish("every node is drained of its CSI disks");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_member_returns_with_its_disk_after_its_node_is_lost() {
+fn soak_alone_members_keep_their_disks_when_a_node_is_lost_or_drained() {
     let Some(driver) = Driver::start(&MOVABLE) else { return };
     let place = Place::applied("orders", &driver.stack(3, "1Gi"));
     let load = Load::start(&place);
     let kept = volumes(&place);
     let member = place.follower();
-    let cut = Cut::node_of(&place, &member);
+    returns_after_its_node_is_lost(&place, &load, &member);
+    // The member that has moved stays where it is, because the lost node may still have its disk mounted.
+    let shared = node_of(&place, &member);
+    let other = member_nodes(&place).into_iter().find(|node| *node != shared).expect("a second node");
+    let _drained = load.during(&format!("{other} is drained"), || Drained::only(&other, &[]));
+    place.is_settled(3);
+    assert!(!member_nodes(&place).contains(&other));
+    assert_eq!(volumes(&place), kept);
+    load.finish("nodes with CSI disks are lost and drained");
+}
+
+fn member_nodes(place: &Place) -> [String; 3] {
+    [0, 1, 2].map(|ordinal| node_of(place, &place.member(ordinal)))
+}
+
+fn returns_after_its_node_is_lost(place: &Place, load: &Load, member: &str) {
+    let cut = Cut::node_of(place, member);
     let node = cut.0.clone();
     wait_until("the node is not Ready", 90, || !is_ready(&node));
 
     // The new pod cannot have the disk as long as the lost node might still be using it.
-    place.kubectl(&["delete", "pod", &member, "--force", "--grace-period=0"]).expect(0);
+    place.kubectl(&["delete", "pod", member, "--force", "--grace-period=0"]).expect(0);
     place.sees(&["FailedAttachVolume", "Multi-Attach error"]);
 
     let taint = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
     let untaint = Finally(|| drop(kubectl(&["taint", "node", &node, &format!("{taint}-")])));
     kubectl(&["taint", "node", &node, taint]).expect(0);
-    wait_until("the member runs on another node", 240, || place.is_ready(&member));
-    assert_ne!(node_of(&place, &member), node);
+    wait_until("the member runs on another node", 240, || place.is_ready(member));
+    assert_ne!(node_of(place, member), node);
     load.lap("a node is lost");
 
     drop(untaint);
-    cut.heal(&place, &member);
+    cut.heal(place, member);
     place.is_settled(3);
-    assert_eq!(volumes(&place), kept);
-    load.finish("a node with a CSI disk is lost");
 }

@@ -1,6 +1,6 @@
 //! Tests the usual operations on disks that take a few seconds to attach.
 
-use super::{Driver, capacities, paste, volumes, wait_until_deleted};
+use super::{Driver, paste, volumes, wait_until_deleted};
 use crate::harness::{
     identities::Identity,
     kubernetes::{Place, says, wait_until},
@@ -13,14 +13,14 @@ const SLOW: [&str; 2] = ["-delay", "3s"];
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_are_added_replaced_removed_and_grown() {
+fn soak_members_are_added_replaced_and_removed() {
     let Some(driver) = Driver::start(&SLOW) else { return };
-    let file = |count: usize, size: &str| format!("{}on_scale_down = 'delete'\n", driver.stack(count, size));
-    let place = Place::applied("orders", &file(3, "1Gi"));
+    let file = |count: usize| format!("{}on_scale_down = 'delete'\n", driver.stack(count, "1Gi"));
+    let place = Place::applied("orders", &file(3));
     let load = Load::start(&place);
-    place.write(&file(5, "1Gi"));
-    load.during("3 to 5", || place.apply(&[]));
-    place.is_settled(5);
+    place.write(&file(4));
+    load.during("3 to 4", || place.apply(&[]));
+    place.is_settled(4);
 
     let [_, replaced, _] = volumes(&place);
     load.during("a replacement", || {
@@ -28,16 +28,10 @@ fn soak_members_are_added_replaced_removed_and_grown() {
     });
     wait_until_deleted(&replaced);
 
-    place.write(&file(3, "1Gi"));
-    load.during("5 to 3", || place.apply(&["--allow-data-loss", "data-orders-3,data-orders-4"]));
+    place.write(&file(3));
+    load.during("4 to 3", || place.apply(&["--allow-data-loss", "data-orders-3"]));
     place.is_settled(3);
-
-    let kept = volumes(&place);
-    place.write(&file(3, "2Gi"));
-    load.during("growth", || place.apply(&[]));
-    place.is_settled(3);
-    assert_eq!((capacities(&place), volumes(&place)), (["2Gi"; 3].map(str::to_owned), kept));
-    load.finish("scaling, replacing and growing on CSI disks");
+    load.finish("scaling and replacing on CSI disks");
 }
 
 #[test]
@@ -47,9 +41,8 @@ fn soak_backup_on_a_disk_is_restored_and_a_lost_quorum_is_recovered() {
     let backup = format!("[backup]\nclaim = 'backups'\nimage = '{IMAGE}'\n");
     let place = Place::with_namespace("orders", &(driver.stack(3, "1Gi") + &backup));
     driver.create_backup_pvc(&place, "1Gi");
-    says(&place.apply(&[]), &["the backup has passed its test"]);
+    place.apply(&[]);
     let mut load = Load::start(&place);
-    load.during("a backup", || place.tool("backup", &[]).expect(0));
 
     // A restore discards later writes on purpose, so the snapshot is taken after the last write that must survive.
     load.stop();

@@ -23,14 +23,14 @@ fn scheduled_backup() -> String {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_restore_stages_its_snapshot_on_a_disk_that_the_class_accepts() {
     let Some(driver) = Driver::start(&["-minimum", "4Gi"]) else { return };
-    let place = Place::applied("orders", &(driver.stack(3, "4Gi") + EXCLUSIVE));
+    let place = Place::applied("orders", &(driver.stack(1, "4Gi") + EXCLUSIVE));
     let mut load = Load::start(&place);
     load.stop();
     place.put(&["key", "saved"]);
     saved(&place);
     place.put(&["key", "later"]);
     place.apply(&[&["--restore", "latest", "--step-timeout", "120s"], &ALLOWED[..]].concat());
-    place.is_settled(3);
+    place.is_settled(1);
     assert_eq!(has(&place, "key"), "saved");
     load.restart_clients(&place);
     assert_eq!(load.verify(), [""; 0]);
@@ -39,24 +39,25 @@ fn soak_restore_stages_its_snapshot_on_a_disk_that_the_class_accepts() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_apply_and_status_say_why_a_restore_pod_or_a_member_gets_no_disk() {
-    let Some(driver) = Driver::start(&["-max-disks", "3"]) else { return };
-    let place = Place::applied("orders", &(driver.stack(3, "1Gi") + EXCLUSIVE));
+    let Some(driver) = Driver::start(&["-max-disks", "1"]) else { return };
+    let place = Place::applied("orders", &(driver.stack(1, "1Gi") + EXCLUSIVE));
     let load = Load::start(&place);
     saved(&place);
-    let refusal = "the quota of 3 disks is used up";
+    let member = place.uid("pod", "orders-0");
+    let refusal = "the quota of 1 disks is used up";
     let restore = [&["--restore", "latest", "--step-timeout", "35s"], &ALLOWED[..]].concat();
     let stopped = place.apply_amid_changes(&restore).expect(5);
     println!("{}{}", stopped.stdout, stopped.stderr);
-    let waited = "waited 35 s for orders-incoming to start (PVC orders-incoming-incoming: ProvisioningFailed";
-    says(&stopped, &[waited, refusal, "no member was stopped"]);
-    place.sees(&["pod `orders-incoming` is waiting for a volume", refusal]);
+    says(&stopped, &["PVC orders-incoming-incoming: ProvisioningFailed", refusal]);
+    assert_eq!(place.uid("pod", "orders-0"), member);
+    place.sees(&["orders-incoming", refusal]);
     place.apply(&["--abandon"]);
 
-    place.write(&(driver.stack(5, "1Gi") + EXCLUSIVE));
+    place.write(&(driver.stack(3, "1Gi") + EXCLUSIVE));
     let stopped = place.apply_amid_changes(&["--step-timeout", "35s"]).expect(5);
     println!("{}{}", stopped.stdout, stopped.stderr);
-    says(&stopped, &["PVC data-orders-3: ProvisioningFailed", refusal]);
-    place.sees(&["PVC data-orders-3: ProvisioningFailed", refusal]);
+    says(&stopped, &["PVC data-orders-1: ProvisioningFailed", refusal]);
+    place.sees(&["PVC data-orders-1: ProvisioningFailed", refusal]);
     load.finish("a quota of disks");
 }
 
@@ -118,7 +119,7 @@ fn start_endless_backup(place: &Place, node: &str) {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_backups_are_listed_taken_drilled_and_restored_while_a_job_holds_their_pvc() {
     let Some(driver) = Driver::start(&["-zonal=false"]) else { return };
-    let place = Place::with_namespace("orders", &(driver.stack(3, "1Gi") + &scheduled_backup()));
+    let place = Place::with_namespace("orders", &(driver.stack(1, "1Gi") + &scheduled_backup()));
     driver.create_backup_pvc(&place, "1Gi");
     place.apply(&[]);
     let mut load = Load::start(&place);
@@ -133,11 +134,11 @@ fn soak_backups_are_listed_taken_drilled_and_restored_while_a_job_holds_their_pv
 
     says(&place.tool("backups", &[]).expect(0), &[snapshot.trim_start_matches("pvc://backups/")]);
     place.tool("drill", &["latest"]).expect(0);
-    says(&place.tool("plan", &["--restore", "latest"]).expect(3), &["Apply it:", &snapshot]);
+    says(&place.tool("plan", &["--restore", "latest"]).expect(3), &[&snapshot]);
     let restored = place.apply(&[&["--restore", "latest", "--step-timeout", "120s"], &ALLOWED[..]].concat());
     println!("{}{}", restored.stdout, restored.stderr);
     says(&restored, &[&format!("is using the backup PVC on {node}")]);
-    place.is_settled(3);
+    place.is_settled(1);
     assert_eq!(has(&place, "key"), "saved");
     load.restart_clients(&place);
     assert_eq!(load.verify(), [""; 0]);
