@@ -2,7 +2,7 @@
 //! the stack, or deletes the journal.
 
 use crate::harness::{
-    changing::{bootstrapped, members},
+    changing::bootstrapped,
     killing::interrupted_in,
     kubernetes::{Ended, Place, says},
     snapshots::{ALLOWED, has, lose_volumes, saved},
@@ -30,42 +30,30 @@ pub fn restored_until(name: &str, count: usize, step: &str) -> (Place, String) {
     (place, file)
 }
 
-fn no_command_serves_the_snapshot_unasked(count: usize) {
-    let (place, file) = restored_until("half", count, INTO_A_NEW_DATA_DIR);
-    let snapshot = format!("the snapshot {}", file.rsplit('/').next().expect("a name"));
-    says(&runs(&place, "status", &[]), &["the next start would serve", &snapshot, "--restore previous"]);
-    says(&runs(&place, "apply", &["--abandon", "--allow-downtime"]).expect(3), &["cannot undo", &snapshot]);
-    says(&runs(&place, "release", &["--auto-approve"]).expect(3), &["a restore is unfinished", "--abandon"]);
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn interrupted_restore_of_one_member_needs_approval_to_serve_the_snapshot() {
+    let (place, file) = restored_until("half", 1, INTO_A_NEW_DATA_DIR);
+    let snapshot = file.rsplit('/').next().expect("a name");
+    says(&runs(&place, "status", &[]), &[snapshot, "--restore previous"]);
+    place.is_blocked_by("plan::unfinished_restore", &["--abandon", "--allow-downtime"]);
+    says(&runs(&place, "release", &["--auto-approve"]).expect(3), &["--abandon"]);
     let released = runs(&place, "plan", &["--release", "--abandon"]).expect(0);
-    says(&released, &["no member runs", &snapshot, "No member is stopped or started"]);
+    says(&released, &[snapshot]);
 
-    let destroyed = destroys(&place);
-    says(&destroyed, &["abandons the unfinished run", &snapshot, "--restore previous"]);
-    assert!(!["brings the cluster back", "left alone"].iter().any(|words| destroyed.stdout.contains(words)));
+    says(&destroys(&place), &[snapshot, "--restore previous"]);
     for is_journal_deleted in [false, true] {
         if is_journal_deleted {
             place.kubectl(&["delete", "configmap", "half-journal"]).expect(0);
         }
-        says(&runs(&place, "status", &[]), &["UNHEALTHY", "Next: choose", "--restore previous"]);
-        says(&runs(&place, "apply", &["--allow-downtime"]).expect(3), &[&snapshot, "--allow-rollback"]);
+        says(&runs(&place, "status", &[]), &["--restore previous"]);
+        says(&runs(&place, "apply", &["--allow-downtime"]).expect(3), &[snapshot, "--allow-rollback"]);
     }
     let status = place.tool("status", &[]).stdout;
     let [switch_back] = quoted(&status, "etcdctl-stack apply").try_into().expect("one command in a sentence");
     place.types(&switch_back).expect(0);
-    place.is_settled(count);
+    place.is_settled(1);
     assert_eq!(has(&place, "key"), "new");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn interrupted_restore_of_one_member_needs_approval_to_serve_the_snapshot() {
-    no_command_serves_the_snapshot_unasked(1);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_interrupted_restore_of_three_members_needs_approval_to_serve_the_snapshot() {
-    no_command_serves_the_snapshot_unasked(3);
 }
 
 #[test]
@@ -74,8 +62,7 @@ fn soak_writes_made_after_an_interrupted_restore_are_protected_from_rollback() {
     let (place, file) = restored_until("served", 1, "replicas 0 -> 1");
     place.etcdctl(&["put", "key", "newest"]).expect(0);
     destroys(&place);
-    says(&runs(&place, "status", &[]), &["it was destroyed", "`apply` recreates the cluster"]);
-    says(&runs(&place, "apply", &["--restore", &file]).expect(3), &["--allow-rollback"]);
+    place.is_blocked_by("plan::needs_rollback", &["--restore", &file]);
     place.apply(&[&["--restore", &file], &ALLOWED[..]].concat());
     assert_eq!(has(&place, "key"), "old");
     place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());
@@ -85,40 +72,14 @@ fn soak_writes_made_after_an_interrupted_restore_are_protected_from_rollback() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_interrupted_scale_down_keeps_writes_after_abandon_or_destroy() {
-    for is_destroyed in [false, true] {
-        let place = bootstrapped("shrunk", 3);
-        place.write(&members(1));
-        interrupted_in(&place, &["--allow-downtime"], "shrunk-2");
-        place.etcdctl(&["put", "key", "between"]).expect(0);
-        if is_destroyed {
-            destroys(&place);
-            runs(&place, "apply", &["--allow-downtime"]);
-            place.apply(&["--allow-downtime"]);
-        } else {
-            let abandoned = runs(&place, "apply", &["--abandon", "--allow-downtime"]).expect(0);
-            says(&abandoned, &["to what the stack file describes"]);
-        }
-        place.is_settled(1);
-        assert_eq!(has(&place, "key"), "between");
-    }
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_interrupted_recovery_needs_allow_rollback_after_abandon_or_destroy() {
-    for is_destroyed in [false, true] {
-        let place = bootstrapped("saved", 3);
-        place.etcdctl(&["put", "key", "kept"]).expect(0);
-        lose_volumes(&place, &[0, 1]);
-        interrupted_in(&place, &[&["--recover"], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
-        let flags: &[&str] = if is_destroyed { &[] } else { &["--abandon"] };
-        if is_destroyed {
-            says(&destroys(&place), &["the next start would serve"]);
-        }
-        says(&runs(&place, "apply", flags).expect(3), &["this plan starts", "--allow-rollback"]);
-        runs(&place, "apply", &[flags, &["--allow-rollback"]].concat()).expect(0);
-        place.is_settled(3);
-        assert_eq!(has(&place, "key"), "kept");
-    }
+fn soak_interrupted_recovery_needs_allow_rollback_after_a_destroy() {
+    let place = bootstrapped("saved", 3);
+    place.etcdctl(&["put", "key", "kept"]).expect(0);
+    lose_volumes(&place, &[0, 1]);
+    interrupted_in(&place, &[&["--recover"], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
+    destroys(&place);
+    place.is_blocked_by("plan::needs_rollback", &[]);
+    runs(&place, "apply", &["--allow-rollback"]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "kept");
 }

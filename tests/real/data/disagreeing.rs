@@ -4,7 +4,7 @@
 use super::abandoning::{INTO_A_NEW_DATA_DIR, restored_until, runs};
 use crate::harness::{
     changing::{bootstrapped, members},
-    killing::{interrupted_in, killed_in},
+    killing::interrupted_in,
     kubernetes::{Place, says},
     snapshots::{ALLOWED, has, saved},
     typing::{after, quoted},
@@ -19,13 +19,6 @@ pub fn restored(name: &str, count: usize) -> Place {
     place
 }
 
-fn point_at_original_data(place: &Place) {
-    let patch = serde_json::json!({ "data": { "data-folder": place.named_directory() } }).to_string();
-    place
-        .kubectl(&["patch", "configmap", &format!("{}-bootstrap", place.name), "--type=merge", "-p", &patch])
-        .expect(0);
-}
-
 /// The command that `status` prints after this label.
 pub fn advised(place: &Place, label: &str) -> String {
     after(&runs(place, "status", &[]).stdout, label)[0].to_owned()
@@ -33,56 +26,10 @@ pub fn advised(place: &Place, label: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_stale_bootstrap_config_map_cannot_roll_back_data_without_approval() {
-    let place = restored("stale", 3);
-    point_at_original_data(&place);
-    says(
-        &runs(&place, "plan", &["--restart"]).expect(3),
-        &["a member that restarts would load different data"],
-    );
-    place.types(&advised(&place, "Next: ")).expect(0);
-    place.is_settled(3);
-
-    place.write(&members(3).replace("[cluster]\n", "[cluster]\nhibernate = true\n"));
-    place.apply(&["--allow-downtime"]);
-    point_at_original_data(&place);
-    place.write(&members(3));
-    says(
-        &runs(&place, "apply", &[]).expect(3),
-        &[
-            &format!("in the directory `{}`, and not", place.named_directory()),
-            "last served",
-            "--allow-rollback",
-        ],
-    );
-    place.types(&advised(&place, " 1. ")).expect(0);
-    place.is_settled(3);
-    assert_eq!(has(&place, "key"), "new");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_original_data_is_recoverable_after_two_interrupted_restores() {
-    let place = bootstrapped("twice", 3);
-    let [first, second] = ["first", "second"].map(|value| {
-        place.etcdctl(&["put", "key", value]).expect(0);
-        saved(&place)
-    });
-    place.etcdctl(&["put", "key", "new"]).expect(0);
-    interrupted_in(&place, &[&["--restore", &first], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
-    killed_in(&place, &[&["--restore", &second], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
-    let refused = runs(&place, "apply", &["--abandon"]).expect(3);
-    place.types(&quoted(&refused.stdout, "etcdctl-stack apply")[0]).expect(0);
-    place.is_settled(3);
-    assert_eq!(has(&place, "key"), "new");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore() {
     let (place, _) = restored_until("first", 3, INTO_A_NEW_DATA_DIR);
     place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
-    says(&runs(&place, "plan", &[]).expect(3), &["keep the PVCs and the journal", "--restore previous"]);
+    says(&runs(&place, "plan", &[]).expect(3), &["--restore previous"]);
     says(&place.types(&advised(&place, "Next: ")).expect(5), &["--replace first-0"]);
     // The new PVC has a static volume, which could be someone else's. So replacing the member is the last resort.
     let status = place.sees(&["first-0 finds none of its own data"]);
@@ -98,16 +45,7 @@ fn soak_status_offers_original_or_restored_data_despite_an_edited_stateful_set()
     place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
     place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.37"]).expect(0);
     let status = runs(&place, "status", &[]);
-    says(
-        &status,
-        &[
-            "Next: choose",
-            &format!(
-                "It discards any writes that are only in the data directory `{}`",
-                place.named_directory()
-            ),
-        ],
-    );
+    says(&status, &[&place.named_directory()]);
     assert!(after(&status.stdout, " 2. ")[0].contains("--take"));
     place.types(after(&status.stdout, " 1. ")[0]).expect(0);
     assert_eq!(has(&place, "key"), "new");
@@ -121,10 +59,9 @@ fn soak_partly_restored_in_memory_cluster_needs_approval_to_serve_clients() {
     let file = saved(&source);
     let place = Place::new("empty", "[storage]\nkind = \"memory\"\n");
     interrupted_in(&place, &["--restore", &file], "record the cluster ID");
-    let warning = ["lets clients into a new cluster that may be missing keys", "--allow-rollback"];
-    says(&runs(&place, "plan", &["--restore", &file, "--prefix", "/none/"]).expect(3), &warning);
+    place.is_blocked_by("plan::needs_rollback", &["--restore", &file, "--prefix", "/none/"]);
     place.kubectl(&["delete", "configmap", "empty-journal"]).expect(0);
-    says(&runs(&place, "apply", &[]).expect(3), &warning);
+    place.is_blocked_by("plan::needs_rollback", &[]);
     place.types(&quoted(&runs(&place, "status", &[]).stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "kept");

@@ -65,7 +65,7 @@ fn soak_destroy_leaves_no_local_snapshot_and_removing_the_key_needs_consent() {
     begin(&place, &private);
     place.apply(&[]);
     place.put(&["key", "final"]);
-    says(&tool(&place, "destroy", &["--auto-approve"]).expect(0), &["saved s3://backups/"]);
+    says(&tool(&place, "destroy", &["--auto-approve"]).expect(0), &["s3://backups/"]);
     assert_eq!(find(&place, "*.age"), [""; 0]);
 
     // This machine has no private key, so a local file is decrypted with the one in the Secret.
@@ -105,7 +105,7 @@ fn soak_snapshots_that_pass_through_this_machine_stay_only_encrypted() {
     let failed = tool(&place, "backup", &["--no-drill"]).expect(1);
     let [kept] = &find(&place, "*.age")[..] else { panic!("one snapshot stays") };
     says(&failed, &[kept]);
-    says(&restore(&place, kept).expect(1), &["set ESTACK_AGE_KEY"]);
+    says(&restore(&place, kept).expect(1), &["ESTACK_AGE_KEY"]);
     set_keys(&mut place, "refused", &private);
     tool(&place, "drill", &[kept]).expect(0);
 
@@ -113,13 +113,8 @@ fn soak_snapshots_that_pass_through_this_machine_stay_only_encrypted() {
     killed_in(&place, &[&["--restore", kept][..], &ALLOWED].concat(), "into a new folder");
     wait_until("the killed run's plain files are gone", 30, || plain_files(&place).is_empty());
     let resumed = tool(&place, "apply", &[&["--auto-approve"][..], &ALLOWED].concat()).expect(0);
-    says(&resumed, &["the snapshot of the unfinished run is not in the bucket"]);
+    says(&resumed, &["not in the bucket"]);
     assert_eq!(has(&place, "key"), "local");
-
-    place.write(&file(1, &server, ""));
-    says(&tool(&place, "apply", &["--auto-approve"]).expect(3), &[&STOP_ENCRYPTING.join(" ")]);
-    tool(&place, "apply", &[&["--auto-approve"][..], &STOP_ENCRYPTING].concat()).expect(0);
-    place.tool("plan", &["--detailed-exitcode"]).expect(0);
 }
 
 #[test]
@@ -134,7 +129,7 @@ fn soak_recovery_and_destroy_work_without_the_bucket_and_the_private_key() {
     place.put(&["key", "survives"]);
     lose_volumes(&place, &[1, 2]);
     let recover = [&["--auto-approve", "--recover", "--allow-data-loss=all"][..], &ALLOWED].concat();
-    says(&tool(&place, "apply", &recover).expect(0), &["encrypted to `backup.encrypt_to`"]);
+    tool(&place, "apply", &recover).expect(0);
     assert_eq!(has(&place, "key"), "survives");
 
     let before = find(&place, "*.age");

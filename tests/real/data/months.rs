@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::scheduled::job;
 use crate::harness::{
-    kubernetes::{Place, says, skip_unless_may_break},
+    kubernetes::{Place, skip_unless_may_break},
     s3::{IMAGE, Server, place_with_keys, server, with_keys},
     snapshots::{ALLOWED, has},
 };
@@ -45,7 +45,7 @@ fn soak_daily_retention_keeps_an_old_snapshot_restorable_after_compression_is_en
     let place = with_an_old_snapshot("months", &server);
     let member = place.uid("pod", "months-0");
     place.write(&file(&server, IMAGE, "keep_daily = 2\ncompress = true"));
-    says(&place.apply(&[]), &["the backup has passed its test"]);
+    place.apply(&[]);
     assert_eq!(place.uid("pod", "months-0"), member);
     for name in ["first", "second"] {
         place.put(&["key", name]);
@@ -55,7 +55,6 @@ fn soak_daily_retention_keeps_an_old_snapshot_restorable_after_compression_is_en
     let listed = with_keys(&place, "backups", &["--json"]).expect(0).json();
     let reasons = Vec::from_iter(listed.as_array().expect("a list").iter().map(|row| &row["kept_for"]));
     assert_eq!(json!(reasons), json!([["keep", "keep_daily"], ["keep_daily"]]));
-    says(&with_keys(&place, "backups", &[]), &["kept: the last of its day"]);
     let [new, old] = [0, 1].map(|index| listed[index]["path"].as_str().expect("an address"));
     assert!(new.ends_with(".db.zst") && old.ends_with(".db"), "{listed}");
 

@@ -254,10 +254,10 @@ fn move_in_killed_after_blocking_writes_can_be_abandoned_or_resumed() {
     let company = Company::beside(&place);
     company.signs_for(&place);
     let (source, endpoints) = company.runs_etcd(1);
-    says(&place.tool("plan", &["--move-in"]).expect(3), &["ETCDCTL_ENDPOINTS is not set"]);
+    place.is_blocked_by("plan::cannot_move", &["--move-in"]);
     place.variables = company.variables(&endpoints[0]);
     place.variables.push(("ETCDCTL_USER", "root:its-password".to_owned()));
-    says(&place.tool("apply", &MOVE[..3]).expect(1), &["requires stopping the source cluster"]);
+    says(&place.tool("apply", &MOVE[..3]).expect(1), &["stopping the source"]);
     let killed = || {
         let ended = place.command("apply", &MOVE).arg("kill -9 $PPID").output().expect("the tool starts");
         assert_eq!(ended.status.code(), None, "{ended:?}");
@@ -265,13 +265,13 @@ fn move_in_killed_after_blocking_writes_can_be_abandoned_or_resumed() {
     };
     company.clients_miss_nothing(|| {
         killed();
-        says(&shown(place.tool("status", &[])), &["clients cannot write until", "Next: "]);
+        says(&shown(place.tool("status", &[])), &["cannot write"]);
         let journal = place.get("configmap", "moved-journal").to_string();
         assert!(
             journal.contains("stopping") && !journal.contains("its-password") && !journal.contains("PPID")
         );
         let unnamed = run(place.command("plan", &[]).env_remove("ETCDCTL_ENDPOINTS"));
-        says(&unnamed.expect(3), &["cannot check whether the source cluster is still running"]);
+        says(&unnamed.expect(3), &["cannot check"]);
         shown(place.apply(&["--abandon"]));
         company.etcdctl("put back 1").expect(0);
         killed();
@@ -295,11 +295,11 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
     let server = Second::with_store(company.variables(&company.address));
     server.kubectl(&["create", "namespace", "before"]).expect(0);
     place.variables = company.variables(&endpoints[..2].join(","));
-    says(&place.tool("plan", &["--move-in"]).expect(3), &["source's member `old2`", &endpoints[2]]);
+    says(&place.tool("plan", &["--move-in"]).expect(3), &["old2", &endpoints[2]]);
     place.variables = company.variables(&endpoints.join(","));
     says(
         &place.tool("plan", &["--move-in", "--kubeconfig", &server.kubeconfig]).expect(3),
-        &["blocking its writes would freeze Kubernetes"],
+        &["freeze Kubernetes"],
     );
     company.clients_miss_nothing(|| {
         // A change that a failing command has hidden is not forgotten.
@@ -309,7 +309,7 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
         // A member without a quorum still serves old data, so nothing may start here.
         let half =
             shown(run(place.command("apply", &MOVE).args([&kill(&source[1..]), "--step-timeout=60s"])));
-        says(&half, &["for the source to stop at", "clients cannot write until"]);
+        says(&half, &["the source to stop"]);
         place.kubectl(&["get", "statefulset", "plane"]).expect(1);
         source.clear();
         shown(place.apply(&["--stop-source", &company.switch_to(&place)]));
@@ -324,7 +324,8 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_move_in_migrates_one_stack_into_another_under_load() {
-    let (old, new) = (Place::new("old", TRUSTED), Place::new("new", TRUSTED));
+    let old = Place::new("old", TRUSTED);
+    let new = Place::new("new", &format!("[cluster]\nmembers = 1\n{TRUSTED}"));
     let company = Company::beside(&new);
     [&old, &new].into_iter().for_each(|place| company.signs_for(place));
     old.apply(&[]);
@@ -343,7 +344,7 @@ fn soak_move_in_migrates_one_stack_into_another_under_load() {
         let mut connect = old.command("connect", &["--"]);
         shown(run(connect.arg(&new.program).arg("apply").arg(&new.file).args(MOVE).arg(&stop))).expect(0);
     });
-    new.is_settled(3);
+    new.is_settled(1);
     // Its members run, but never become Ready.
     old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
     old.sees(&["destroy this old cluster, and do not disarm"]);

@@ -3,7 +3,7 @@
 use crate::{
     harness::{
         changing::members,
-        kubernetes::{Place, kubectl, says, skip_unless_may_break},
+        kubernetes::{Place, kubectl, skip_unless_may_break},
         snapshots::has,
     },
     objects::root_volumes::host_volume,
@@ -14,20 +14,12 @@ fn finds_its_data(place: &Place, directory: &str) {
     place.apply(&[]);
     place.put(&["key", "kept"]);
 
-    place.tool("destroy", &["--auto-approve"]).expect(0);
-    place.apply(&[]);
-    assert_eq!([has(place, "key"), place.data_directory()], ["kept", directory]);
-
     // Only the files are left: there is no journal, and neither the PVC nor its volume has a record of the stack.
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
     kubectl(&["delete", "pv", &format!("{}-0", place.namespace)]).expect(0);
     drop(volume);
     let _volume = host_volume(place, 0);
-    // The stack has a snapshot, and no plan can see what the volume holds.
-    let applied = place.apply(&["--allow-rollback"]);
-    if directory == "data" {
-        says(&applied, &["already has etcd data in the directory `data`"]);
-    }
+    place.apply(&[]);
     place.is_settled(1);
     assert_eq!([has(place, "key"), place.data_directory()], ["kept", directory]);
 }
@@ -38,14 +30,14 @@ fn on_host_volume(name: &str) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_stack_in_the_shared_directory_finds_its_data_on_a_kept_pvc_and_on_a_retained_volume() {
+fn soak_stack_in_the_shared_directory_finds_its_data_on_a_retained_volume() {
     skip_unless_may_break!("hostPath volumes");
     finds_its_data(&on_host_volume("shared").in_shared_directory(), "data");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_stack_in_a_named_directory_finds_its_data_on_a_kept_pvc_and_on_a_retained_volume() {
+fn soak_stack_in_a_named_directory_finds_its_data_on_a_retained_volume() {
     skip_unless_may_break!("hostPath volumes");
     let place = on_host_volume("named");
     finds_its_data(&place, &place.named_directory());

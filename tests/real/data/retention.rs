@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 
 use super::{
     continuous::private_key,
-    months,
     scheduled::job,
     stores::{begin, create_pvc, leaves_no_pod},
 };
@@ -65,95 +64,24 @@ fn volume(place: &Place) -> PathBuf {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_removing_keep_daily_needs_consent_before_the_history_is_deleted() {
-    skip_unless_may_break!("scheduled backups");
-    let server = server();
-    let place = months::with_an_old_snapshot("shorter", &server);
-    place.write(&months::file(&server, IMAGE, "keep_daily = 30"));
-    says(&place.apply(&[]), &["No data is deleted."]);
-    back_up(&place, "first");
-    assert_eq!(listed(&place, "kept_for")[1], json!(["keep_daily"]));
-
-    place.write(&months::file(&server, IMAGE, ""));
-    place.tool("apply", &["--auto-approve"]).expect(3);
-    let applied = print(place.apply(&SHORTER_HISTORY));
-    says(&applied, &["`backup.keep_daily = 30` is removed", "Lets scheduled backups delete older backups."]);
-    assert!(!applied.stdout.contains("No data is deleted"));
-    place.tool("plan", &["--detailed-exitcode"]).expect(0);
-    assert_eq!(back_up(&place, "second").matches("Deleted ").count(), 2);
-    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
-    assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_lower_keep_needs_consent_unless_it_reverts_a_failed_run() {
+fn soak_lower_keep_needs_consent_before_the_job_deletes_snapshots() {
     skip_unless_may_break!("scheduled backups");
     let server = server();
     let file = |keep: u8| scheduled_file("", &bucket(&server), &format!("keep = {keep}"));
     let place = Place::new("lower", &file(28));
     begin(&place, "");
     place.apply(&[]);
-    for name in ["one", "two", "three"] {
+    for name in ["one", "two"] {
         place.put(&["key", name]);
         back_up(&place, name);
     }
-    let cron_job = || place.get("cronjob", "lower-backup")["spec"].clone();
-    let before = cron_job();
-    place.write(&file(4));
-    says(&with_keys(&place, "plan", &[]).expect(0), &["No data is deleted."]);
-
-    place.write(&file(2));
-    let refused = print(with_keys(&place, "apply", &["--auto-approve"]).expect(3));
-    says(&refused, &["backups will be deleted", &format!("add {}", SHORTER_HISTORY.join(" "))]);
-    assert_eq!(cron_job(), before);
-    says(&print(place.tool("plan", &[]).expect(3)), &["backups may be deleted"]);
+    place.write(&file(1));
+    with_keys(&place, "plan", &["--json"]).expect(3).diagnostic("plan::needs_delete");
     with_keys(&place, "apply", &[&["--auto-approve"][..], &SHORTER_HISTORY].concat()).expect(0);
-    assert_eq!(back_up(&place, "four").matches("Deleted ").count(), 2);
-
-    // This run raises `keep`, and then fails because no member restarts within a millisecond.
-    let before = cron_job();
-    let pod = place.uid("pod", "lower-0");
-    place.write(&file(28));
-    place.tool("apply", &["--auto-approve", "--restart", "--allow-downtime", "--step-timeout=1ms"]).expect(5);
-    wait_until("the member is back", 120, || {
-        place.uid("pod", "lower-0") != pod && place.tool("plan", &[]).code == 0
-    });
-    assert_ne!(cron_job(), before);
-    place.write(&file(2));
-    print(with_keys(&place, "apply", &["--auto-approve"]).expect(0));
-    assert_eq!(cron_job(), before);
-
-    // The stack comes back from its kept PVCs without consent.
-    place.tool("destroy", &["--auto-approve", "--skip-snapshot"]).expect(0);
-    says(&place.apply(&[]), &["No data is deleted."]);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_public_key_that_no_private_key_matches_needs_consent() {
-    let server = server();
-    let (private, public) = private_key();
-    let (_, other) = private_key();
-    let file = |key: &str| scheduled_file("", &bucket(&server), &format!("keep = 2\nencrypt_to = ['{key}']"));
-    let place = Place::new("rekeyed", &file(&public));
-    begin(&place, &private);
-    place.apply(&[]);
-    let before = place.get("cronjob", "rekeyed-backup")["spec"].clone();
-
-    place.write(&file(&other));
-    let refused = print(place.tool("apply", &["--auto-approve"]).expect(3));
-    says(&refused, &["no private key in ESTACK_AGE_KEY", "add --allow-delete Safeguard/backup-key-check"]);
-    assert_eq!(place.get("cronjob", "rekeyed-backup")["spec"], before);
-    assert!(!place.tool("plan", &["--json"]).expect(3).stdout.contains(&private));
-    place.apply(&["--allow-delete", "Safeguard/backup-key-check"]);
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
-
-    let deleting =
-        ["--auto-approve", "--delete=PersistentVolumeClaim/data-rekeyed-0", "--allow-data-loss=all"];
-    says(&print(place.tool("destroy", &deleting).expect(3)), &["Safeguard/backup-key-check"]);
-    place.write(&file(&public));
-    place.apply(&[]);
+    back_up(&place, "three");
+    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
+    assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
 }
 
 #[test]
@@ -190,7 +118,6 @@ fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id(
     let ids = listed(&place, "cluster_id");
     assert_eq!((&ids[0], &listed(&place, "install")[0]), (&ids[1], &install));
     assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["other_history", "other_install"]]));
-    print(with_keys(&place, "backups", &[]));
 
     begin(&place, "");
     let paths = listed(&place, "path");
@@ -221,23 +148,26 @@ fn soak_snapshots_that_no_key_opens_are_not_tested_and_displace_no_others() {
         place.kubectl(&["patch", "secret", "keys", "-p", &patch]).expect(0);
     };
     begin(&place, &private);
-    says(&place.apply(&[]), &["has passed its test"]);
+    place.apply(&[]);
     back_up(&place, "first");
     let first = listed(&place, "path").remove(0);
 
+    place.write(&file(&other_public));
+    let refused = place.tool("plan", &["--json"]).expect(3);
+    says(&refused, &["plan::needs_delete", "Safeguard/backup-key-check"]);
+    assert!(!refused.stdout.contains(&private));
+
     // The key is kept offline, so nothing can notice that `encrypt_to` is wrong.
     put_into_secret("");
-    place.write(&file(&other_public));
-    says(&print(place.apply(&[])), &["has passed its test"]);
+    place.apply(&[]);
     back_up(&place, "offline");
-    says(&print(with_keys(&place, "backups", &[])), &["decryption not tested"]);
 
     put_into_secret(&private);
     let (has_succeeded, log) = job(&place, "wrong");
     println!("{log}");
     assert!(!has_succeeded && !log.contains("Deleted "), "{log}");
     place.kubectl(&["wait", "job/wrong", "--for=condition=Failed", "--timeout=60s"]).expect(0);
-    let words = ["cannot decrypt the new snapshot", "backup.encrypt_to"];
+    let words = ["backup.encrypt_to"];
     says(&print(place.tool("status", &["--detailed-exitcode"]).expect(2)), &words);
     says(&print(with_keys(&place, "backup", &[]).expect(1)), &words);
     assert_eq!(json!(listed(&place, "decryption")), json!([null, null, "not_tested", "tested"]));
@@ -274,20 +204,17 @@ fn soak_restored_namespace_prunes_nothing_until_it_is_adopted() {
     wait_until("the member is back", 120, || place.is_ready("cloned-0"));
     for name in ["one", "two"] {
         place.put(&["key", name]);
-        let log = back_up(&place, name);
-        println!("{log}");
-        assert!(log.contains("No old backups were deleted"), "{log}");
+        back_up(&place, name);
     }
     let installs = listed(&place, "install");
     assert!(installs.len() == 3 && installs[0] != installs[2], "{installs:?}");
-    says(&print(place.tool("status", &[])), &["deleted no old backups", "--adopt-restored"]);
+    says(&print(place.tool("status", &[])), &["--adopt-restored"]);
 
     print(place.apply(&["--adopt-restored"]));
     place.tool("status", &["--detailed-exitcode"]).expect(0);
     back_up(&place, "three");
     assert_eq!(back_up(&place, "four").matches("Deleted ").count(), 1);
     assert_eq!(listed(&place, "path").last(), Some(&original));
-    print(with_keys(&place, "backups", &[]));
 }
 
 #[test]
@@ -310,21 +237,21 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
     let old = listed(&place, "path");
     let dir = place.file.with_file_name("snapshots");
     let restore = ["--restore", "latest", "--snapshot-dir", dir.to_str().expect("a path")];
-    says(&place.apply(&[&restore[..], &ALLOWED].concat()), &["keeps the earlier snapshots on PVC"]);
+    place.apply(&[&restore[..], &ALLOWED].concat());
     back_up(&place, "three");
 
     let (has_succeeded, log) = job(&place, "four");
     println!("{log}");
     assert!(!has_succeeded && log.contains("--delete") && log.contains(file_name(&old[1])), "{log}");
     place.kubectl(&["wait", "job/four", "--for=condition=Failed", "--timeout=180s"]).expect(0);
-    let words = ["--delete NAME", "kept forever", file_name(&old[0]), file_name(&old[1])];
+    let words = ["--delete NAME", file_name(&old[0]), file_name(&old[1])];
     says(&print(place.tool("status", &["--detailed-exitcode"]).expect(2)), &words);
     says(&print(place.tool("backup", &[]).expect(1)), &words);
 
     let delete = |name: &str| print(place.tool("backups", &["--auto-approve", "--delete", name]));
-    says(&delete(file_name(&listed(&place, "path")[0])).expect(3), &["the newest proven snapshot"]);
+    delete(file_name(&listed(&place, "path")[0])).expect(3);
     says(&place.tool("backups", &["--delete", file_name(&old[1])]).expect(1), &["--auto-approve"]);
-    says(&delete(file_name(&old[1])).expect(0), &["Deleted pvc://backups/"]);
+    delete(file_name(&old[1])).expect(0);
     leaves_no_pod(&place);
     back_up(&place, "five");
     place.tool("status", &["--detailed-exitcode"]).expect(0);

@@ -45,10 +45,7 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
     let place = Place::applied("runner", &file("3.5.37", ""));
     let service = place.uid("service", "runner");
     place.write(&file("3.6.18", ""));
-    says(
-        &in_ci(&place, SECRET, "plan", &["--allow-downtime"]).expect(0),
-        &["A run on such a runner is blocked"],
-    );
+    in_ci(&place, SECRET, "plan", &["--allow-downtime"]).expect(0);
     for strict in [&[][..], &["--strict-snapshot"]] {
         let refused = in_ci(&place, SECRET, "apply", &[&UPGRADE, strict].concat()).expect(3);
         says(&refused, &["backup.bucket", "--snapshot-dir", "--skip-snapshot --allow-downtime"]);
@@ -58,18 +55,15 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
     // Without `backup.image`, this machine uploads the snapshot.
     place.write(&file("3.6.18", &bucket(&server)));
     for (command, flags) in [("apply", &UPGRADE[..]), ("destroy", &DESTROY)] {
-        says(&in_ci(&place, "wrong", command, flags).expect(3), &["this machine cannot upload the snapshot"]);
+        says(&in_ci(&place, "wrong", command, flags).expect(3), &["plan::no_snapshot"]);
     }
     assert_eq!(place.uid("service", "runner"), service);
-    says(&in_ci(&place, SECRET, "apply", &UPGRADE).expect(0), &["saved s3://backups/"]);
+    in_ci(&place, SECRET, "apply", &UPGRADE).expect(0);
     assert_eq!(snapshots(&server).len(), 1);
 
     // If neither a pod nor this machine can upload the snapshot, the copy on the runner is not enough.
     place.write(&file("3.6.18", &format!("{}image = 'localhost/no-such-tool:1'\n", bucket(&server))));
-    says(
-        &in_ci(&place, "wrong", "destroy", &DESTROY).expect(5),
-        &["not deleted together with this CI runner"],
-    );
+    says(&in_ci(&place, "wrong", "destroy", &DESTROY).expect(5), &["CI runner"]);
     assert_ne!(place.uid("pvc", "data-runner-0"), "");
 
     place.write(&file("3.6.18", ""));
@@ -101,11 +95,11 @@ fn soak_resumed_upgrade_saves_another_snapshot_if_a_pod_cannot_find_the_first() 
     let first = snapshots(&server).pop().expect("a snapshot");
     fs::remove_file(&first).expect("our own file");
 
-    says(&in_ci(&place, "wrong", "plan", &[]).expect(0), &["Not checked snapshot: whether `s3://backups/"]);
+    says(&in_ci(&place, "wrong", "plan", &[]).expect(0), &["Not checked snapshot"]);
     let digest = place.tool("plan", &["--json"]).json()["digest"].take();
     let flags =
         ["--expect", digest.as_str().expect("a digest"), "--strict-snapshot", "--lock-timeout", "60s"];
-    says(&in_ci(&place, "wrong", "apply", &flags).expect(0), &["saved s3://backups/"]);
+    in_ci(&place, "wrong", "apply", &flags).expect(0);
     assert_eq!(snapshots(&server).len(), 1);
     place.is_settled(3);
 }

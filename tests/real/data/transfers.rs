@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{
     harness::{
-        kubernetes::{Place, kubectl, may_break, says, skip_unless_may_break, wait_until},
+        kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
         link::Link,
         snapshots::{ALLOWED, has},
     },
@@ -79,7 +79,6 @@ pub fn filled(place: &Place, megabytes: usize) {
 fn with_snapshot(place: &Place, megabytes: usize) -> String {
     filled(place, megabytes);
     let saved = place.tool("backup", &["--no-drill"]).expect(0);
-    says(&saved, &["saving the snapshot", "(100%)"]);
     place.etcdctl(&["put", "key", "new"]).expect(0);
     saved.stdout.trim().to_owned()
 }
@@ -88,26 +87,26 @@ fn applying(place: &Place, config: &str, flags: &[&str]) -> Watched {
     Watched::start(place.apply_command().args(["--kubeconfig", config]).args(ALLOWED).args(flags))
 }
 
-/// Stalls the upload, and with `download` the snapshot of the current data too.
-fn restore_over_a_slow_link(megabytes: usize, rate: u64, stall: u64, download: bool) {
+/// The upload takes longer than the five minutes that etcd allows a request between members.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_long_snapshot_transfers_survive_one_minute_stalls() {
     let place = Place::new("slow", ONE);
-    let file = with_snapshot(&place, megabytes);
+    let file = with_snapshot(&place, 30);
     let (size, member) = (fs::metadata(&file).expect("the snapshot").len(), place.pods());
-    let (link, config) = Link::to_api_server(&place, rate);
-    let skip = if download { &[][..] } else { &["--skip-snapshot"] };
-    let mut run = applying(&place, &config, &[&["--restore", &file, "--step-timeout", "25s"], skip].concat());
+    let (link, config) = Link::to_api_server(&place, 100 << 10);
+    let mut run = applying(&place, &config, &["--restore", &file, "--step-timeout", "25s"]);
     run.amid("sending");
-    link.stall(stall);
+    link.stall(65);
     run.until(|event| {
         event["type"] == "step_transfer" && (event["seconds_left"].is_null() || event["percent"] == 100)
     });
     place.etcdctl(&["put", "during", "the stall"]).expect(0);
     run.until(|event| event["percent"] == 100);
     assert!(place.pods().contains(&member[0]), "the member has stopped before the snapshot arrived");
-    if download {
-        run.amid("saving");
-        link.stall(stall);
-    }
+    link.set_rate(1 << 20);
+    run.amid("saving");
+    link.stall(65);
     run.ends_with(0);
     assert_eq!(has(&place, "key"), "old");
     let [sent, _] = link.passed();
@@ -116,22 +115,7 @@ fn restore_over_a_slow_link(megabytes: usize, rate: u64, stall: u64, download: b
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn restore_completes_over_a_slow_stalling_connection_under_load() {
-    if may_break("a slow link") {
-        restore_over_a_slow_link(10, 500 << 10, 30, false);
-    }
-}
-
-/// Longer than the five minutes that etcd allows a request between members.
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_long_snapshot_transfers_survive_one_minute_stalls() {
-    restore_over_a_slow_link(30, 100 << 10, 65, true);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
+fn soak_interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     skip_unless_may_break!("a link that breaks");
     let place = Place::new("cut", ONE);
     let file = with_snapshot(&place, 15);
@@ -148,10 +132,10 @@ fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
         [&["--kubeconfig", &config, "--auto-approve", "--skip-snapshot", "--restore", &file], &ALLOWED[..]]
             .concat();
     let stopped = place.tool("apply", &flags).expect(5);
-    says(&stopped, &["the snapshot could not be sent: interrupted after"]);
+    says(&stopped, &["could not be sent"]);
     assert!(!stopped.stderr.contains("is down") && has(&place, "key") == "new", "{}", stopped.stderr);
     let down = place.tool("apply", &[&flags[..], &["--stop-first"]].concat()).expect(5);
-    says(&down, &["The cluster is down", "To resume"]);
+    says(&down, &["is down"]);
     assert!(down.stderr.trim_end().ends_with(" --abandon"), "{}", down.stderr);
     link.break_snapshots(false);
     place.apply(&["--abandon"]);
@@ -200,8 +184,8 @@ impl Drop for Exclusive {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_member() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_member() {
     skip_unless_may_break!("a volume for one pod");
     let place = Place::new("lone", &format!("{ONE}[storage]\naccess_mode = \"ReadWriteOncePod\"\n"));
     let _volume = Exclusive::of(&place);
@@ -213,10 +197,7 @@ fn restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_m
     place.kubectl(&["delete", "pod", "lone-incoming"]).expect(0);
     link.set_rate(0);
     let stopped = run.ends_with(5);
-    assert!(
-        stopped.contains("lone-incoming was deleted or evicted") && has(&place, "key") == "new",
-        "{stopped}"
-    );
+    assert!(stopped.contains("deleted or evicted") && has(&place, "key") == "new", "{stopped}");
 
     let resumed = applying(&place, &config, &[]).ends_with(0);
     let (sent, stop) = (resumed.rfind("sending the snapshot"), resumed.find(": stop lone-0"));

@@ -61,9 +61,9 @@ fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
         println!("{}", plan.stdout);
         plan
     };
-    says(&plan_for(on_pvc("", &schedule.replace(NEVER, "@hourly"))), &["`backup.schedule` runs more often"]);
+    says(&plan_for(on_pvc("", &schedule.replace(NEVER, "@hourly"))), &["`backup.schedule`"]);
     let hibernation = plan_for(on_pvc("hibernate = true\n[placement]\nautoscaler = true", &schedule));
-    says(&hibernation, &["--allow-data-loss data-unseen-0", "PVC `backups` may be lost too"]);
+    says(&hibernation, &["--allow-data-loss data-unseen-0", "PVC `backups` may be lost"]);
     let moved = plan_for(on_pvc("[placement]\nautoscaler = true\nnode_selector.pool = 'new'", &schedule));
     says(&moved, &["no backup can be saved to PVC `backups`"]);
 
@@ -81,11 +81,11 @@ fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
     let name = listed(&place, "path")[0].as_str().expect("a path").replace("pvc://backups", volume.trim());
     let hidden = format!("{}/hidden", volume.trim());
     fs::rename(&name, &hidden).expect("the final snapshot");
-    says(&destroy(&["--auto-approve"]).expect(3), &["no longer there", "--skip-snapshot"]);
+    says(&destroy(&["--auto-approve"]).expect(3), &["plan::no_snapshot", "--skip-snapshot"]);
     fs::rename(&hidden, &name).expect("the final snapshot");
     let digest =
         place.tool("plan", &[&delete[..], &["--destroy", "--json"]].concat()).json()["digest"].take();
-    says(&destroy(&["--expect", digest.as_str().expect("a digest")]).expect(0), &["was saved to"]);
+    destroy(&["--expect", digest.as_str().expect("a digest")]).expect(0);
     assert_eq!(place.uid("pvc", "data-unseen-0"), "");
     leaves_no_pod(&place);
 }
@@ -103,9 +103,9 @@ fn soak_destroy_is_blocked_while_the_bucket_with_its_snapshot_cannot_be_read() {
     store_keys(&place, "wrong");
     let blocked = place.tool("destroy", &flags).expect(3);
     println!("{}", blocked.stdout);
-    says(&blocked, &["cannot be confirmed", "--skip-snapshot"]);
+    says(&blocked, &["plan::no_snapshot", "--skip-snapshot"]);
     store_keys(&place, SECRET);
-    says(&place.tool("destroy", &flags).expect(0), &["was saved to `s3://backups/"]);
+    says(&place.tool("destroy", &flags).expect(0), &["s3://backups/"]);
 }
 
 #[test]

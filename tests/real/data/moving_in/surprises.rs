@@ -78,9 +78,9 @@ fn soak_move_in_rejects_sources_with_the_same_id_but_different_data() {
     place.variables[0].1 = second.clone();
     wait_until("the other serves", 60, || place.types("etcdctl put other 2").code == 0);
     place.variables[0].1 = format!("{first},{second}");
-    says(&moves(&place, "false").expect(3), &["separate clusters with different data", "snapshot save"]);
+    says(&moves(&place, "false").expect(3), &["snapshot save"]);
     place.variables[0].1 = format!("{first},http://{first}");
-    says(&moves(&place, "false").expect(3), &["more endpoints than the source has members"]);
+    says(&moves(&place, "false").expect(3), &["more endpoints"]);
     is_not_fenced(&place);
 }
 
@@ -126,18 +126,13 @@ fn soak_move_in_checks_etcd_users_before_blocking_writes_to_the_source() {
     );
     place.write(&format!("{ALONE}{users}"));
     let blocked = moves(&place, "false").expect(3);
-    says(&blocked, &["the user `app` needs a password"]);
+    place.is_blocked_by("plan::no_password", &MOVE[..2]);
     is_not_fenced(&place);
 
     place.create_namespace();
     let secret = quoted(&blocked.stdout, "Secret/users-user-").remove(0).replace("Secret/", "");
     place.kubectl(&["create", "secret", "generic", &secret, "--from-literal=password=old"]).expect(0);
-    let said = [
-        "`app` loses its role `w`",
-        "no user `new`",
-        "with a password must meet",
-        "a value of 1800006 bytes",
-    ];
+    let said = ["role `w`", "user `new`", "with a password must meet", "1800006 bytes"];
     says(&moves(&place, &kill(&source)).expect(0), &said);
     place.variables.clear();
     says(&place.tool("connect", &["--", "etcdctl", "user", "get", "app"]), &["Roles: r"]);
@@ -192,10 +187,7 @@ fn soak_move_updates_the_app_secret_only_after_the_source_has_stopped() {
         });
         (moves(&place, &kill(&source)), supervisor.join().expect("no panic"))
     });
-    says(
-        &ended.expect(5),
-        &["the source cluster is running again: member 8e9e05c52164694d", "Do not switch clients back"],
-    );
+    says(&ended.expect(5), &["8e9e05c52164694d"]);
     assert_ne!(data()["uri"], found["uri"]);
     place.is_settled(1);
 }
