@@ -28,32 +28,35 @@ fn restarts_all(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_peer_certificate_with_wrong_dns_names_is_reissued() {
+fn soak_status_advice_repairs_edited_certificates_and_an_edited_peer_service() {
     let place = Place::new("s", &members(3));
-    let mut person = OnCall::of(&place);
+    peer_certificate_with_wrong_dns_names_is_reissued(&place);
+    members_that_trust_the_wrong_ca_are_repaired(&place);
+    peer_service_that_omits_unready_pods_is_patched(&place);
+}
+
+fn peer_certificate_with_wrong_dns_names_is_reissued(place: &Place) {
+    let mut person = OnCall::of(place);
     let script = "
         get s-peer-ca tls.crt > ca.crt; get s-peer-ca tls.key > ca.key; get s-peer-tls tls.key > tls.key
         openssl req -x509 -key tls.key -out tls.crt -subj /CN=etcd-peer -days 300 -CA ca.crt -CAkey ca.key \
           -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \
           -addext 'subjectAltName=DNS:*.s-peer.other.example'
         put s-peer-tls tls.crt";
-    edits_secrets(&place, script);
-    restarts_all(&place);
+    edits_secrets(place, script);
+    restarts_all(place);
     person.follows(&["TLS between members", "--take Secret/s-peer-tls:data.tls.crt@kubectl-patch"]);
-    place.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(person.ends("the peer certificate has other names", 3), 0);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_advice_repairs_members_that_trust_the_wrong_ca() {
-    let place = Place::new("s", &members(3));
-    let mut person = OnCall::of(&place);
+fn members_that_trust_the_wrong_ca_are_repaired(place: &Place) {
+    let mut person = OnCall::of(place);
     let script = "
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ca.key -out ca.crt -subj /CN=other
         put s-server ca.crt";
-    edits_secrets(&place, script);
-    restarts_all(&place);
+    edits_secrets(place, script);
+    restarts_all(place);
     person.follows(&[
         "TLS: s-0, s-1, s-2 refuse",
         "accepts are [other]",
@@ -62,17 +65,14 @@ fn soak_status_advice_repairs_members_that_trust_the_wrong_ca() {
     assert_eq!(person.ends("the members trust another CA", 3), 0);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_peer_service_that_omits_unready_pods_is_patched() {
-    let place = Place::new("s", &members(3));
-    let mut person = OnCall::of(&place);
+fn peer_service_that_omits_unready_pods_is_patched(place: &Place) {
+    let mut person = OnCall::of(place);
     place
         .kubectl(&["patch", "service", "s-peer", "-p", r#"{"spec":{"publishNotReadyAddresses":false}}"#])
         .expect(0);
-    restarts_all(&place);
+    restarts_all(place);
     person.follows(&["endpoints between members", "patch service s-peer"]);
-    place.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(person.ends("the peer Service hides members that start", 3), 0);
 }
 

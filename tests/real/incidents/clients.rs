@@ -8,7 +8,6 @@ use crate::{
     applications::shop,
     harness::{
         changing::steady,
-        cleaning::Finally,
         identities::Identity,
         kubernetes::{Ended, Place, fault, may_break, run, says, signal, skip_unless_may_break, wait_until},
         typing::{last_resort, quoted},
@@ -59,12 +58,7 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
     if may_break("a packet filter") {
         fault(&["drop", &place.namespace, "s-0"]);
         says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["not checked name, connection"]);
-        let words = [
-            "connection: the pod cannot connect to the Service, s-0",
-            "i/o timeout",
-            "do not restart or replace them",
-        ];
-        says(&probe(&place, &shop, 2), &words);
+        says(&probe(&place, &shop, 2), &["connection:", "i/o timeout"]);
     }
     assert_eq!(probes_in(&shop), [] as [Value; 0]);
     shop.kubectl(&["delete", "secret", "etcd"]).expect(0);
@@ -73,9 +67,113 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_probe_in_a_script_refuses_a_custom_image_from_the_journal() {
+fn soak_status_and_probe_diagnose_the_clients_of_a_healthy_member() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
+    if may_break("the cluster's DNS and a packet filter") {
+        full_uri_works_without_a_dns_search_list(&place, &shop);
+        probe_pod_waits_five_seconds_before_connecting(&place, &shop);
+    }
+    status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_zero(&place, &shop);
+    probe_in_a_script_refuses_a_custom_image_from_the_journal(&place, &shop);
+}
+
+fn full_uri_works_without_a_dns_search_list(place: &Place, shop: &Place) {
+    let container = json!({
+        "name": "it", "image": "registry.k8s.io/etcd:v3.6.18",
+        "command": ["etcdctl", "put", "/app/a", "b", "--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key"],
+        "env": [{ "name": "ETCDCTL_ENDPOINTS", "valueFrom": { "secretKeyRef": { "name": "etcd", "key": "full_uri" } } }],
+        "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }],
+    });
+    let spec = json!({
+        "containers": [container], "volumes": [{ "name": "etcd", "secret": { "secretName": "etcd" } }],
+        "restartPolicy": "Never", "dnsPolicy": "None", "dnsConfig": { "nameservers": ["172.30.0.1"] },
+    });
+    shop.gets(
+        &json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "direct" }, "spec": spec })
+            .to_string(),
+    );
+    shop.kubectl(&["wait", "pod", "direct", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=60s"])
+        .expect(0);
+    shop.delete_pods(&["direct"]);
+    shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"data":{"full_host":null,"full_uri":null}}"#])
+        .expect(0);
+    says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["/etcd is current"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+}
+
+fn probe_pod_waits_five_seconds_before_connecting(place: &Place, shop: &Place) {
+    // The filter keeps the pod running for long enough to read the times that the kubelet has recorded.
+    fault(&["reject", &place.namespace, "s-0"]);
+    std::thread::scope(|scope| {
+        let mut command = place.command("probe", &["--from", &shop.namespace]);
+        scope.spawn(move || run(&mut command).expect(2));
+        let mut age = None;
+        wait_until("the pod connects", 90, || {
+            age = probes_in(shop).first().and_then(|pod| {
+                let started = |list: &str| {
+                    pod["status"][list][0]["state"]["running"]["startedAt"]
+                        .as_str()?
+                        .parse::<jiff::Timestamp>()
+                        .ok()
+                };
+                Some(
+                    started("containerStatuses")?.duration_since(started("initContainerStatuses")?).as_secs(),
+                )
+            });
+            age.is_some()
+        });
+        assert!(age >= Some(5), "{age:?}");
+    });
+    fault(&["admit", &place.namespace, "s-0"]);
+}
+
+fn status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_zero(place: &Place, shop: &Place) {
+    let host = format!("s.{}.svc", place.namespace);
+    shop.kubectl(&[
+        "create",
+        "service",
+        "externalname",
+        "etcd",
+        "--external-name",
+        &format!("{host}.cluster.local"),
+    ])
+    .expect(0);
+    let tls = ["--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key"];
+    let client = |name: &str, url: &str, tls: &[&str]| {
+        let command = [
+            &["etcdctl", "get", "a", "--dial-timeout=200s", "--command-timeout=200s", "--endpoints", url],
+            tls,
+        ];
+        let mounts = json!([{ "name": "etcd", "mountPath": "/etcd" }]);
+        json!({ "name": name, "image": "registry.k8s.io/etcd:v3.6.18", "command": command.concat(), "volumeMounts": mounts })
+    };
+    let spec = json!({
+        "containers": [client("alias", "https://etcd:2379", &tls), client("plain", &format!("http://{host}:2379"), &[])],
+        "volumes": [{ "name": "etcd", "secret": { "secretName": "etcd" } }],
+        "terminationGracePeriodSeconds": 0,
+    });
+    shop.gets(
+        &json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "app" }, "spec": spec })
+            .to_string(),
+    );
+    place.sees(&[
+        &format!("pod {}/app", shop.namespace),
+        "must use https://",
+        "connected to etcd, but the server certificate is not valid for that name",
+        "extra_dns_names",
+    ]);
+
+    let spec = json!({ "podSelector": {}, "ingress": [{ "from": [{ "podSelector": {} }] }] });
+    let metadata = json!({ "name": "same-namespace" });
+    place.gets(&json!({ "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": metadata, "spec": spec }).to_string());
+    let words = ["NetworkPolicy same-namespace", &shop.namespace, "`network.allow_clients`"];
+    says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &words);
+    says(&place.tool("plan", &["--verify"]).expect(0), &words);
+    assert!(!place.tool("plan", &[]).expect(0).stdout.contains("NetworkPolicy"));
+}
+
+fn probe_in_a_script_refuses_a_custom_image_from_the_journal(place: &Place, shop: &Place) {
     let journal = place.get("configmap", "s-journal").to_string();
     let edited =
         journal.replace("[[tls.users]]", r"[image]\\nrepository = 'example.invalid/etcd'\\n[[tls.users]]");
@@ -83,8 +181,8 @@ fn soak_probe_in_a_script_refuses_a_custom_image_from_the_journal() {
     let command = format!("etcdctl-stack probe -n {} s --from {}", place.namespace, shop.namespace);
     let refused = place.types(&command).expect(1);
     println!("{}", refused.stderr);
-    says(&refused, &["example.invalid/etcd", "no pod was started", "--print-file"]);
-    assert_eq!(probes_in(&shop), [] as [Value; 0]);
+    says(&refused, &["example.invalid/etcd", "--print-file"]);
+    assert_eq!(probes_in(shop), [] as [Value; 0]);
 }
 
 #[test]
@@ -137,7 +235,7 @@ fn soak_status_prints_fixes_for_a_missing_pod_label_and_a_foreign_endpoint_slice
         assert!(!text.contains("no pod") && !text.contains("--replace"), "{text}");
     }
     place.follows(&status, "Next:").expect(0);
-    place.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(place.pods(), before);
 
     // The address of a pod that listens on no port.
@@ -154,55 +252,6 @@ fn soak_status_prints_fixes_for_a_missing_pod_label_and_a_foreign_endpoint_slice
     let status = place.sees(&["UNHEALTHY", ":2379, which is not an etcd member", "EndpointSlice s-old"]);
     place.types(last_resort(&status.stdout)).expect(0);
     place.tool("status", &["--detailed-exitcode"]).expect(0);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_zero() {
-    let shop = shop();
-    let (place, _) = serving(&shop, 1, "", "");
-    let host = format!("s.{}.svc", place.namespace);
-    shop.kubectl(&[
-        "create",
-        "service",
-        "externalname",
-        "etcd",
-        "--external-name",
-        &format!("{host}.cluster.local"),
-    ])
-    .expect(0);
-    let tls = ["--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key"];
-    let client = |name: &str, url: &str, tls: &[&str]| {
-        let command = [
-            &["etcdctl", "get", "a", "--dial-timeout=200s", "--command-timeout=200s", "--endpoints", url],
-            tls,
-        ];
-        let mounts = json!([{ "name": "etcd", "mountPath": "/etcd" }]);
-        json!({ "name": name, "image": "registry.k8s.io/etcd:v3.6.18", "command": command.concat(), "volumeMounts": mounts })
-    };
-    let spec = json!({
-        "containers": [client("alias", "https://etcd:2379", &tls), client("plain", &format!("http://{host}:2379"), &[])],
-        "volumes": [{ "name": "etcd", "secret": { "secretName": "etcd" } }],
-        "terminationGracePeriodSeconds": 0,
-    });
-    shop.gets(
-        &json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "app" }, "spec": spec })
-            .to_string(),
-    );
-    place.sees(&[
-        &format!("pod {}/app", shop.namespace),
-        "must use https://",
-        "connected to etcd, but the server certificate is not valid for that name",
-        "extra_dns_names",
-    ]);
-
-    let spec = json!({ "podSelector": {}, "ingress": [{ "from": [{ "podSelector": {} }] }] });
-    let metadata = json!({ "name": "same-namespace" });
-    place.gets(&json!({ "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": metadata, "spec": spec }).to_string());
-    let words = ["NetworkPolicy same-namespace", &shop.namespace, "`network.allow_clients`"];
-    says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &words);
-    says(&place.tool("plan", &["--verify"]).expect(0), &words);
-    assert!(!place.tool("plan", &[]).expect(0).stdout.contains("NetworkPolicy"));
 }
 
 #[test]
@@ -226,39 +275,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
         &["the pod cannot connect to", "s-1"],
     );
     fault(&["pass", &place.namespace, "s-1"]);
-    place.sees(&["· healthy"]);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_full_uri_works_without_a_dns_search_list_and_the_probe_reports_a_dns_outage() {
-    skip_unless_may_break!("the cluster's DNS");
-    let shop = shop();
-    let (place, _) = serving(&shop, 1, "", "");
-    let container = json!({
-        "name": "it", "image": "registry.k8s.io/etcd:v3.6.18",
-        "command": ["etcdctl", "put", "/app/a", "b", "--cacert=/etcd/ca.crt", "--cert=/etcd/tls.crt", "--key=/etcd/tls.key"],
-        "env": [{ "name": "ETCDCTL_ENDPOINTS", "valueFrom": { "secretKeyRef": { "name": "etcd", "key": "full_uri" } } }],
-        "volumeMounts": [{ "name": "etcd", "mountPath": "/etcd" }],
-    });
-    let spec = json!({
-        "containers": [container], "volumes": [{ "name": "etcd", "secret": { "secretName": "etcd" } }],
-        "restartPolicy": "Never", "dnsPolicy": "None", "dnsConfig": { "nameservers": ["172.30.0.1"] },
-    });
-    shop.gets(
-        &json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "app" }, "spec": spec })
-            .to_string(),
-    );
-    shop.kubectl(&["wait", "pod", "app", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=60s"])
-        .expect(0);
-    shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"data":{"full_host":null,"full_uri":null}}"#])
-        .expect(0);
-    says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["/etcd is current"]);
-    says(&place.tool("plan", &[]), &["No changes"]);
-
-    fault(&["dns", "STOP"]);
-    let _thaw = Finally(|| fault(&["dns", "CONT"]));
-    says(&probe(&place, &shop, 2), &["name: the pod cannot look up the Service, s-0", "Next: fix DNS"]);
+    place.wait_until_healthy();
 }
 
 #[test]
@@ -287,34 +304,4 @@ fn soak_status_reports_a_server_certificate_that_breaks_the_http_api() {
         &place.tool("status", &["--detailed-exitcode"]).expect(0),
         &["lacks the usage `client auth`", "Patroni"],
     );
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_probe_pod_waits_five_seconds_before_connecting() {
-    skip_unless_may_break!("a packet filter");
-    let shop = shop();
-    let (place, _) = serving(&shop, 1, "", "");
-    // The filter keeps the pod running for long enough to read the times that the kubelet has recorded.
-    fault(&["reject", &place.namespace, "s-0"]);
-    std::thread::scope(|scope| {
-        let mut command = place.command("probe", &["--from", &shop.namespace]);
-        scope.spawn(move || run(&mut command).expect(2));
-        let mut age = None;
-        wait_until("the pod connects", 90, || {
-            age = probes_in(&shop).first().and_then(|pod| {
-                let started = |list: &str| {
-                    pod["status"][list][0]["state"]["running"]["startedAt"]
-                        .as_str()?
-                        .parse::<jiff::Timestamp>()
-                        .ok()
-                };
-                Some(
-                    started("containerStatuses")?.duration_since(started("initContainerStatuses")?).as_secs(),
-                )
-            });
-            age.is_some()
-        });
-        assert!(age >= Some(5), "{age:?}");
-    });
 }

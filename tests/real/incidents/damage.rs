@@ -39,16 +39,36 @@ fn damage_log(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn recovery_loses_no_writes_after_a_power_cut_damages_every_wal() {
+fn soak_power_cuts_that_damage_every_wal_or_one_database_lose_no_writes() {
     skip_unless_may_break!("damaged volumes");
     let place = Place::new("power", &steady(3));
-    let mut person = OnCall::of(&place);
+    damaged_wals_are_recovered(&place);
+    member_with_a_damaged_database_is_replaced(&place);
+}
+
+fn damaged_wals_are_recovered(place: &Place) {
+    let mut person = OnCall::of(place);
     place.tool("backup", &["--no-drill"]).expect(0);
-    power_cut(&place, |all| all.iter().for_each(|member| damage_log(&place, member)));
+    power_cut(place, |all| all.iter().for_each(|member| damage_log(place, member)));
     let status = person.sees(&["write-ahead log", "--recover"]);
     assert!(!status.stdout.contains("lost"), "{}", status.stdout);
-    says(&person.follows(&[]), &["continuing with revision", "the newest snapshot has revision"]);
+    person.follows(&[]);
     assert_eq!(person.ends("every log is damaged", 3), 0);
+}
+
+/// Overwrites every page but the two that say where the others are.
+fn damage_database(place: &Place, member: &str) {
+    let path = files(place, member).join("snap/db");
+    let mut bytes = fs::read(&path).expect("a database");
+    bytes[8192..].fill(0x5a);
+    fs::write(path, bytes).expect("a writable volume");
+}
+
+fn member_with_a_damaged_database_is_replaced(place: &Place) {
+    let mut person = OnCall::of(place);
+    power_cut(place, |_| damage_database(place, "power-1"));
+    person.follows(&["the database on its volume is damaged", "--replace power-1"]);
+    assert_eq!(person.ends("one database is damaged", 3), 0);
 }
 
 #[test]
@@ -78,25 +98,6 @@ fn soak_status_offers_a_restore_after_recovery_finds_the_only_volume_empty() {
     says(&read, &["no volume has a usable database"]);
     person.follows(&["--restore"]);
     person.ends("the only volume is empty", 1);
-}
-
-/// Overwrites every page but the two that say where the others are.
-fn damage_database(place: &Place, member: &str) {
-    let path = files(place, member).join("snap/db");
-    let mut bytes = fs::read(&path).expect("a database");
-    bytes[8192..].fill(0x5a);
-    fs::write(path, bytes).expect("a writable volume");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_damaged_database_is_reported_and_its_member_is_replaced() {
-    skip_unless_may_break!("damaged volumes");
-    let place = Place::new("pages", &members(3));
-    let mut person = OnCall::of(&place);
-    power_cut(&place, |_| damage_database(&place, "pages-1"));
-    person.follows(&["the database on its volume is damaged", "--replace pages-1"]);
-    assert_eq!(person.ends("one database is damaged", 3), 0);
 }
 
 #[test]

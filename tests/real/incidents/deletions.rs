@@ -66,31 +66,33 @@ fn soak_pruned_stack_is_restored_with_new_cas() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_deleted_ca_of_a_running_cluster_is_reissued_without_losing_writes() {
-    let place = Place::new("untrusted", &members(3));
-    let mut person = OnCall::of(&place);
+fn soak_deleted_cas_and_a_manual_scale_down_are_repaired_without_losing_writes() {
+    let place = Place::new("s", &members(3));
+    deleted_cas_are_reissued(&place);
+    pdb_is_not_lowered_while_manually_scaled_down_members_restart(&place);
+}
+
+fn deleted_cas_are_reissued(place: &Place) {
+    let mut person = OnCall::of(place);
     for side in ["client", "peer"] {
-        place.kubectl(&["delete", "secret", &format!("untrusted-{side}-ca")]).expect(0);
+        place.kubectl(&["delete", "secret", &format!("s-{side}-ca")]).expect(0);
         person.follows(&["--allow-new-certificates"]);
         place.is_settled(3);
-        person.load.restart_clients(&place);
+        person.load.restart_clients(place);
     }
     assert_eq!(person.ends("each authority is deleted in turn", 3), 0);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_pdb_is_not_lowered_while_manually_scaled_down_members_restart() {
-    let place = Place::new("scaled", &members(3));
-    let mut person = OnCall::of(&place);
-    place.kubectl(&["scale", "statefulset", "scaled", "--replicas=1"]).expect(0);
-    place.kubectl(&["wait", "--for=delete", "pod/scaled-1", "pod/scaled-2", "--timeout=90s"]);
+fn pdb_is_not_lowered_while_manually_scaled_down_members_restart(place: &Place) {
+    let mut person = OnCall::of(place);
+    place.kubectl(&["scale", "statefulset", "s", "--replicas=1"]).expect(0);
+    place.kubectl(&["wait", "--for=delete", "pod/s-1", "pod/s-2", "--timeout=90s"]);
     place.write(&members(1));
     let plan = place.tool("plan", &[]).expect(3);
     println!("{}", plan.stdout);
     assert!(!plan.stdout.contains("the live value"), "{}", plan.stdout);
     person.follows(&["--take"]);
-    let budget = || place.get("poddisruptionbudget", "scaled")["spec"]["minAvailable"].clone();
+    let budget = || place.get("poddisruptionbudget", "s")["spec"]["minAvailable"].clone();
     assert_eq!(budget(), 2);
     person.types(&format!("etcdctl-stack apply {}", place.file.display()));
     assert_eq!(person.ends("`kubectl scale` from 3 to 1", 1), 0);

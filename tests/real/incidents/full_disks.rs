@@ -24,51 +24,40 @@ fn overflow(place: &Place) {
 fn free(disks: &Disks, place: &Place, all: &[&str]) {
     all.iter().for_each(|member| disks.free(place, member));
     place.delete_pods(all);
-    place.sees(&["· healthy"]);
+    place.wait_until_healthy();
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
-    skip_unless_may_break!("loop devices");
-    let disks = Disks::new();
-    let file = |size: &str| members(3) + &disks.storage(size);
-    let place = Place::new("full", &file("1Gi"));
-    let person = OnCall::of(&place);
-    let pvcs = Disks::pvcs(&place);
-    disks.fill(&place, "full-2", 200);
-    overflow(&place);
-    place.write(&file(&person.is_told_to_set("storage.size")));
+/// etcd's last error differs from crash to crash, and the plan must expand the volume after each of them.
+fn plan_expands_the_volume_during_four_crashes(place: &Place, member: &str) {
     let mut crashes = std::collections::BTreeSet::new();
     wait_until("the member has crashed four times", 300, || {
         let plan = place.tool("plan", &[]).expect(0);
         says(&plan, &["1Gi -> 2Gi"]);
         assert!(!plan.stdout.contains("--replace") && !plan.stdout.contains("damaged"), "{}", plan.stdout);
         crashes.extend(after(&plan.stdout, "log: ").iter().map(|line| line[9..].to_owned()));
-        restarts(&place, "full-2") >= 4
+        restarts(place, member) >= 4
     });
     println!("{crashes:#?}");
-    place.write(&file("1Gi"));
-    free(&disks, &place, &["full-2"]);
-    assert_eq!(Disks::pvcs(&place), pvcs);
-    assert_eq!(person.ends("a full disk", 3), 0);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
+fn soak_plan_expands_a_full_volume_and_the_guard_deletes_no_pvc_when_disks_are_full() {
     skip_unless_may_break!("loop devices");
     let disks = Disks::new();
     let guard =
         "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['lost-volume']\nwait = '3s'\nskip_snapshot = true\n";
-    let place = Place::new("orders", &format!("{}{}{guard}", members(3), disks.storage("1Gi")));
+    let file = |size: &str| format!("{}{}{guard}", members(3), disks.storage(size));
+    let place = Place::new("orders", &file("1Gi"));
     let person = OnCall::of(&place);
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let pvcs = Disks::pvcs(&place);
     disks.fill(&place, "orders-2", 200);
     overflow(&place);
+    place.write(&file(&person.is_told_to_set("storage.size")));
+    plan_expands_the_volume_during_four_crashes(&place, "orders-2");
+    place.write(&file("1Gi"));
     person.sees(&["the guard is blocked: orders-2 does not run", "no proof that its data is lost"]);
-    wait_until("the member has crashed four times", 300, || restarts(&place, "orders-2") >= 4);
 
     for member in ["orders-0", "orders-1"] {
         fault(&["kill", &place.namespace, member, "STOP"]);
@@ -106,10 +95,7 @@ fn soak_restore_without_disk_space_is_blocked_or_reports_the_full_volume() {
     });
     let apply = [&["--auto-approve"], &restore[..]].concat();
     let pods = place.pods();
-    says(
-        &place.tool("apply", &apply).expect(3),
-        &["the volume of tight-0 (PVC data-tight-0) has", "for the snapshot and etcd's log"],
-    );
+    says(&place.tool("apply", &apply).expect(3), &["plan::no_room", "data-tight-0"]);
     assert_eq!(place.pods(), pods);
 
     // This identity may not ask the kubelets.

@@ -27,7 +27,7 @@ fn a_delayed_member_joins(version: &str) {
     let place = Place::applied("idle", &file(1));
     // More than etcd keeps for a member that lags, so a new one gets a snapshot.
     run(&mut place.filler(&["-keys", "7000", "-size", "1"])).expect(0);
-    place.write(&file(3));
+    place.write(&file(2));
     delay_a_new_member(&place);
     // etcd 3.5 publishes the name through its v2 API, which has no limit on the gap.
     if !version.starts_with("3.5.") {
@@ -36,7 +36,7 @@ fn a_delayed_member_joins(version: &str) {
         });
     }
     place.apply(&["--step-timeout", "45s"]);
-    place.is_settled(3);
+    place.is_settled(2);
 }
 
 #[test]

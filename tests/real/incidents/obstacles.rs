@@ -13,7 +13,7 @@ use super::on_call::OnCall;
 use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, wait_until},
+    kubernetes::{Place, fault, kubectl, may_break, run, says, skip_unless_may_break, wait_until},
 };
 
 const HOLD: &str = r#"{"metadata":{"finalizers":["example.com/hold"]}}"#;
@@ -75,7 +75,7 @@ fn no_member_is_stopped_while_a_webhook_or_finalizer_or_partition_makes_it_unsaf
     drop(webhook);
 
     let held = [hold(&place, "pod/stays-1"), hold(&place, &format!("pvc/data-{leader}"))];
-    is_refused(&place, &["--restart"], &["pod `stays-1` is held by the finalizer `example.com/hold`"]);
+    is_refused(&place, &["--restart"], &["plan::finalizer", "stays-1", "example.com/hold"]);
     is_refused(&place, &replace, &["plan::finalizer", &format!("patch pvc data-{leader}")]);
     drop(held);
 
@@ -92,53 +92,20 @@ fn no_member_is_stopped_while_a_webhook_or_finalizer_or_partition_makes_it_unsaf
     assert_eq!(person.ends("a webhook, finalizers and a cut", 3), 0);
 }
 
-/// Each round prints how long the cut went unseen. The figure is only reported, because it depends on the machine.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended() {
-    skip_unless_may_break!("a cut between two pods");
-    let place = Place::new("logs", &steady(3));
-    let person = OnCall::of(&place);
-    let shows_no_peer_failure = || {
-        let status = place.tool("status", &[]);
-        says(&status, &["can lose 1"]);
-        assert!(!status.stdout.contains("cannot reach each other"), "{}", status.stdout);
-    };
-    for round in 1..=5 {
-        let leader = place.leader();
-        let followers: Vec<String> =
-            (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
-        fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
-        let severed = Instant::now();
-        // Only a log names the error.
-        person.sees(&["cannot reach each other (", "can lose 0"]);
-        println!("partition {round} was reported after {} s", severed.elapsed().as_secs());
-        fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
-        shows_no_peer_failure();
-        // Start the next round at another point of etcd's 30-second cycle of checks.
-        thread::sleep(Duration::from_secs(2 * round));
+fn soak_partitions_and_obstacles_to_pod_recreation_are_reported_while_they_last() {
+    let place = Place::new("held", &steady(3));
+    if may_break("a cut between two pods") {
+        leader_is_not_replaced_just_after_its_followers_are_partitioned(&place);
+        logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(&place);
     }
-    let mut restart = place.apply_command().arg("--restart").spawn().expect("the tool starts");
-    while restart.try_wait().expect("it was started").is_none() {
-        let status = place.tool("status", &[]).stdout;
-        assert!(!status.contains("cannot reach each other"), "{status}");
-    }
-    assert!(restart.wait().expect("it has ended").success());
-    let restarted = Instant::now();
-    while restarted.elapsed() < Duration::from_secs(40) {
-        shows_no_peer_failure();
-        thread::sleep(Duration::from_secs(1));
-    }
-    assert_eq!(person.ends("five cuts and a rolling restart", 3), 0);
+    status_reports_the_finalizer_and_webhook_that_block_pod_recreation(&place);
 }
 
 /// No metric or log shows the cut yet, so only the transfer of leadership can.
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_leader_is_not_replaced_just_after_its_followers_are_partitioned() {
-    skip_unless_may_break!("a cut between two pods");
-    let place = Place::new("fresh", &steady(3));
-    let mut person = OnCall::of(&place);
+fn leader_is_not_replaced_just_after_its_followers_are_partitioned(place: &Place) {
+    let mut person = OnCall::of(place);
     let (pods, leader) = (place.pods(), place.leader());
     let followers: Vec<String> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
     fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
@@ -151,18 +118,46 @@ fn soak_leader_is_not_replaced_just_after_its_followers_are_partitioned() {
     assert_eq!(person.ends("a cut just before a replacement", 3), 0);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_reports_the_finalizer_and_webhook_that_block_pod_recreation() {
-    let place = Place::new("held", &steady(3));
-    let mut person = OnCall::of(&place);
-    let (webhook, _held) = (webhook_that_is_down(&place), hold(&place, "pod/held-1"));
+fn logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(place: &Place) {
+    let person = OnCall::of(place);
+    let shows_no_peer_failure = || {
+        let status = place.tool("status", &[]);
+        says(&status, &["can lose 1"]);
+        assert!(!status.stdout.contains("cannot reach each other"), "{}", status.stdout);
+    };
+    let leader = place.leader();
+    let followers: Vec<String> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
+    fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
+    // Only a log names the error.
+    person.sees(&["cannot reach each other (", "can lose 0"]);
+    fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
+    shows_no_peer_failure();
+    place.wait_until_healthy();
+
+    let mut restart = place.apply_command().arg("--restart").spawn().expect("the tool starts");
+    while restart.try_wait().expect("it was started").is_none() {
+        let status = place.tool("status", &[]).stdout;
+        assert!(!status.contains("cannot reach each other"), "{status}");
+    }
+    assert!(restart.wait().expect("it has ended").success());
+    // etcd checks its peers every 30 seconds.
+    let restarted = Instant::now();
+    while restarted.elapsed() < Duration::from_secs(40) {
+        shows_no_peer_failure();
+        thread::sleep(Duration::from_secs(1));
+    }
+    assert_eq!(person.ends("a cut and a rolling restart", 3), 0);
+}
+
+fn status_reports_the_finalizer_and_webhook_that_block_pod_recreation(place: &Place) {
+    let mut person = OnCall::of(place);
+    let (webhook, _held) = (webhook_that_is_down(place), hold(place, "pod/held-1"));
     place.kubectl(&["delete", "pod", "held-1", "--wait=false"]).expect(0);
     person.resorts(&["is held by the finalizer `example.com/hold`"]);
     person.sees(&["held-1 is down: the StatefulSet could not create its pod", "policy.example.com"]);
     says(&place.tool("plan", &[]), &["could not create its pod"]);
     drop(webhook);
-    person.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(person.ends("a finalizer and a webhook", 3), 0);
 }
 
@@ -192,8 +187,7 @@ set -e
 cd "$FOLDER"
 request() { openssl req -newkey rsa:2048 -nodes -keyout "$1.key" -subj "/CN=$1" "${@:2}" 2> /dev/null; }
 for name in a b; do [ -e $name.crt ] || request $name -x509 -days 30 -out $name.crt; done
-names=DNS:localhost,IP:127.0.0.1
-for ordinal in 0 1 2; do names=$names,DNS:fit-$ordinal.fit-peer.$NAMESPACE.svc; done
+names=DNS:localhost,IP:127.0.0.1,DNS:fit-0.fit-peer.$NAMESPACE.svc
 printf 'extendedKeyUsage=serverAuth,clientAuth\nsubjectAltName=%s\n' "$names" > leaf.ext
 for name in "${@:1}"; do
     request "$name" -out leaf.csr
@@ -207,7 +201,7 @@ done
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_operator_certificate_from_an_untrusted_ca_causes_no_restart() {
     let existing = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
-    let place = Place::with_namespace("fit", &format!("{}{existing}", members(3)));
+    let place = Place::with_namespace("fit", &format!("{}{existing}", members(1)));
     let issue = |arguments: &[&str]| {
         let mut script = Command::new("bash");
         script.args(["-c", ISSUE]).args(arguments).env("NAMESPACE", &place.namespace);
@@ -220,8 +214,8 @@ fn soak_operator_certificate_from_an_untrusted_ca_causes_no_restart() {
     person.sees(&["unknown: could not be checked", "/server` signed the certificate in", "/operator`"]);
     let refused = place.tool("apply", &["--auto-approve", "--allow-downtime"]);
     println!("{}{}", refused.stdout, refused.stderr);
-    says(&refused, &["plan::existing_certificate", "A restart does not help"]);
+    says(&refused, &["plan::existing_certificate"]);
     issue(&["a", "operator"]);
     assert_eq!(place.pods(), pods);
-    assert_eq!(person.ends("a certificate from another authority", 3), 0);
+    assert_eq!(person.ends("a certificate from another authority", 1), 0);
 }

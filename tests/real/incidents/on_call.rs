@@ -6,6 +6,14 @@ use crate::harness::{
     typing::last_resort,
 };
 
+impl Place {
+    /// Waits until `status` calls the cluster healthy.
+    #[track_caller]
+    pub fn wait_until_healthy(&self) {
+        wait_until("the cluster is healthy", 240, || self.health() == true);
+    }
+}
+
 /// A stack that clients write to, and the commands that were typed since something went wrong.
 pub struct OnCall<'a> {
     place: &'a Place,
@@ -14,11 +22,12 @@ pub struct OnCall<'a> {
 }
 
 impl<'a> OnCall<'a> {
-    /// Bootstraps the stack, and lets clients write for a moment.
+    /// Bootstraps the stack unless an earlier incident has left it running, and lets clients write for a moment.
     pub fn of(place: &'a Place) -> Self {
         place.apply(&[]);
         let load = Load::start(place);
-        wait_until("the load has written", 60, || load.newest() > 50);
+        let first = load.newest();
+        wait_until("the load has written", 60, || load.newest() > first + 50);
         OnCall { place, load, typed: Vec::new() }
     }
 

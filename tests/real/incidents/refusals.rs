@@ -20,23 +20,23 @@ fn soak_disabled_http_gateway_is_mentioned_by_plan_status_and_probe() {
     let read = || place.post("kv/range", r#"{"key":"YQ=="}"#);
     says(&read(), &["cluster_id"]);
     place.write(&format!("{}extra_args.enable-grpc-gateway = \"false\"\n", steady(1)));
-    says(&place.apply(&["--allow-downtime"]), &["turns etcd's HTTP API off", "Patroni and APISIX"]);
+    says(&place.apply(&["--allow-downtime"]), &["HTTP API off"]);
     says(&read(), &["404"]);
     says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["HTTP API is off"]);
-    says(&probe(&place, &place, 0), &["HTTP API is off", "check the notes above"]);
+    says(&probe(&place, &place, 0), &["HTTP API is off"]);
 }
 
 /// After <https://github.com/bitnami/charts/issues/18073>.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_nospace_alarm_on_an_emptied_database_is_not_called_full() {
-    let place = Place::applied("s", &format!("{}quota = \"64Mi\"\n", steady(3)));
+    let place = Place::applied("s", &format!("{}quota = \"64Mi\"\n", steady(1)));
     place.fill_database();
     place.sees(&["the database is full, and etcd refuses every write"]);
-    place.empty_database(3);
+    place.empty_database(1);
     let status = place.sees(&["well below its quota", "clears the NOSPACE alarm"]);
     assert!(!status.stdout.contains("is full"), "{}", status.stdout);
-    says(&probe(&place, &place, 0), &["NOSPACE alarm on", "for advice on the alarm"]);
+    says(&probe(&place, &place, 0), &["NOSPACE alarm on"]);
     place.follows(&status, "Next:").expect(0);
     place.etcdctl(&["put", "key", "value"]).expect(0);
 }

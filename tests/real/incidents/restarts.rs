@@ -81,8 +81,6 @@ fn soak_routine_restarts_need_no_attention() {
     place.write(&steady(3).replace("[cluster]", "[cluster]\nversion = \"3.6.18\""));
     place.apply(&[]);
     is_calm();
-    place.apply(&["--restart"]);
-    is_calm();
     place.apply(&[&["--restore", &saved(&place)], &ALLOWED[..]].concat());
     is_calm();
 

@@ -36,7 +36,7 @@ fn comes_back(place: &Place, count: usize, flag: &str) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
+fn soak_restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
     skip_unless_may_break!("copies of volumes");
     let place = restored("velero", 1, false, &[]);
     comes_back(&place, 1, "--adopt-restored");

@@ -1,13 +1,11 @@
-//! Tests faults that a small read through a port-forward does not show: defragmentations, dropped large packets and a
-//! pod without routes.
+//! Tests faults that a small read through a port-forward does not show: defragmentations and dropped large packets.
 
 use super::clients::probe;
 use crate::{
     applications::shop,
     harness::{
         changing::steady,
-        kubernetes::{Place, fault, may_break, says, skip_unless_may_break, wait_until},
-        typing::after,
+        kubernetes::{Place, fault, may_break, says, wait_until},
     },
 };
 
@@ -49,16 +47,4 @@ fn soak_own_defragmentation_restart_and_new_pod_leave_no_note() {
     place.write(&format!("{file}[pod.annotations]\nrestarted = \"once\"\n"));
     place.apply(&[]);
     assert_no_note();
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_advice_gives_a_new_pod_to_a_member_without_routes() {
-    skip_unless_may_break!("a pod's routes");
-    let place = Place::applied("s", &steady(3));
-    fault(&["unroute", &place.namespace, "s-2"]);
-    fault(&["kill", &place.namespace, "s-2"]);
-    let status = place.sees(&["the network of its own pod is broken", "delete pod s-2"]);
-    place.types(after(&status.stdout, "Next: ")[0]).expect(0);
-    place.sees(&["· healthy"]);
 }

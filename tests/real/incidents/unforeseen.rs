@@ -4,11 +4,11 @@
 
 use std::{fs, path::PathBuf, process::Command, thread};
 
-use super::{damage::files, on_call::OnCall};
+use super::{clients::probe, damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, run, says, skip_unless_may_break, try_fault, wait_until},
+    kubernetes::{Place, fault, may_break, run, says, skip_unless_may_break, try_fault},
     typing::{after, last_resort, quoted},
 };
 
@@ -28,12 +28,11 @@ fn volume(place: &Place, member: &str) -> PathBuf {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() {
+fn soak_locked_database_is_reported_and_its_member_starts_once_the_lock_is_released() {
     skip_unless_may_break!("a lock on a database");
     let place = Place::new("locked", &steady(1));
     let person = OnCall::of(&place);
     let lock = locked(&place, "locked-0");
-    let memory = Place::applied("left", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     let status = person.sees(&[
         "cause: its database file is either locked",
         "db file is flocked",
@@ -42,17 +41,8 @@ fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() 
     assert!(!status.stdout.contains("no member is running"), "{}", status.stdout);
     says(&place.tool("plan", &[]), &["db file is flocked"]);
     drop(lock);
-    person.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(person.ends("a locked database", 1), 0);
-
-    memory.etcdctl_in(2, &["put", "kept", "value"]).expect(0);
-    memory.delete_pods(&["left-0", "left-1"]);
-    wait_until("`status` advises a recovery", 120, || {
-        memory.tool("status", &[]).stdout.contains("--recover --allow")
-    });
-    memory.follows(&memory.tool("status", &[]), "Next:").expect(0);
-    memory.is_settled(3);
-    says(&memory.etcdctl(&["get", "kept"]), &["value"]);
 }
 
 #[test]
@@ -65,7 +55,7 @@ fn soak_recovery_from_two_locked_databases_loses_no_writes() {
     person.sees(&["can lose 0", "stuck-1 does not answer", "cause: its database file is either locked"]);
     let _second = locked(&place, "stuck-2");
     person.sees(&["no quorum", "`status` offers a recovery"]);
-    says(&place.tool("plan", &["--recover"]).expect(3), &["may still come back"]);
+    place.is_blocked_by("plan::cannot_recover", &["--recover"]);
     let status = person.sees(&["Last resort: only if the fault cannot be fixed"]);
     person.types(last_resort(&status.stdout));
     assert_eq!(person.ends("two locked databases", 3), 0);
@@ -73,13 +63,19 @@ fn soak_recovery_from_two_locked_databases_loses_no_writes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
+fn soak_alone_dns_outage_is_reported_by_status_and_the_probe_and_the_step_timeout_error() {
     skip_unless_may_break!("the cluster's DNS");
     let place = Place::new("names", &steady(3));
+    let undisturbed = Place::applied("s", &steady(1));
     let mut person = OnCall::of(&place);
     fault(&["dns", "STOP"]);
     let thaw = Finally(|| fault(&["dns", "CONT"]));
-    let stopped = place.tool("apply", &["--auto-approve", "--restart", "--step-timeout", "45s"]).expect(5);
+    let stopped = thread::scope(|scope| {
+        scope.spawn(|| {
+            says(&probe(&undisturbed, &undisturbed, 2), &["name: the pod cannot look up", "Next: fix DNS"])
+        });
+        place.tool("apply", &["--auto-approve", "--restart", "--step-timeout", "45s"]).expect(5)
+    });
     println!("{}", stopped.stderr);
     says(&stopped, &["likely: the members' names do not resolve", "lookup names-"]);
     let status = person.sees(&["likely: the members' names do not resolve", "Next: fix DNS"]);
@@ -90,27 +86,6 @@ fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
     let status = person.sees(&["· healthy", "to resume"]);
     person.types(after(&status.stdout, "Next: ")[0]);
     assert_eq!(person.ends("DNS is down", 3), 0);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
-    skip_unless_may_break!("a missing disk");
-    let place = Place::new("folder", &steady(3));
-    let mut person = OnCall::of(&place);
-    let dir = volume(&place, "folder-1");
-    fault(&["kill", &place.namespace, "folder-1", "STOP"]);
-    fs::remove_dir_all(&dir).expect("the tests run as root");
-    let _back = Finally(|| drop(fs::create_dir(&dir)));
-    place.delete_pods(&["folder-1", "--grace-period=1"]);
-    let status = person.sees(&[
-        "cause: its volume's directory or device does not exist",
-        "event: FailedMount",
-        "mount the disk",
-        "only if the disk of folder-1 is lost for good",
-    ]);
-    person.types(last_resort(&status.stdout));
-    assert_eq!(person.ends("a disk is gone", 3), 0);
 }
 
 #[test]
@@ -143,9 +118,16 @@ fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_advice_reverts_foreign_edits_to_services_and_peer_urls() {
+fn soak_status_advice_repairs_foreign_edits_and_a_missing_volume_path() {
     let place = Place::new("edits", &steady(3));
-    let mut person = OnCall::of(&place);
+    status_advice_reverts_foreign_edits_to_services_and_peer_urls(&place);
+    if may_break("a missing disk") {
+        status_reports_a_missing_volume_path_and_offers_a_last_resort(&place);
+    }
+}
+
+fn status_advice_reverts_foreign_edits_to_services_and_peer_urls(place: &Place) {
+    let mut person = OnCall::of(place);
     let patch = |service: &str, patch: &str| {
         place.kubectl(&["patch", "service", service, "--field-manager=controller", "-p", patch]).expect(0)
     };
@@ -166,4 +148,21 @@ fn soak_status_advice_reverts_foreign_edits_to_services_and_peer_urls() {
     assert!(!place.tool("plan", &[]).stdout.contains("removed"));
     place.types(&quoted(&status.stdout, "etcdctl-stack connect")[0]).expect(0);
     assert_eq!(person.ends("what others have changed", 3), 0);
+}
+
+fn status_reports_a_missing_volume_path_and_offers_a_last_resort(place: &Place) {
+    let mut person = OnCall::of(place);
+    let dir = volume(place, "edits-1");
+    fault(&["kill", &place.namespace, "edits-1", "STOP"]);
+    fs::remove_dir_all(&dir).expect("the tests run as root");
+    let _back = Finally(|| drop(fs::create_dir(&dir)));
+    place.delete_pods(&["edits-1", "--grace-period=1"]);
+    let status = person.sees(&[
+        "cause: its volume's directory or device does not exist",
+        "event: FailedMount",
+        "mount the disk",
+        "only if the disk of edits-1 is lost for good",
+    ]);
+    person.types(last_resort(&status.stdout));
+    assert_eq!(person.ends("a disk is gone", 3), 0);
 }

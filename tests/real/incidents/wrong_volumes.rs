@@ -22,23 +22,6 @@ fn volume(place: &Place, member: &str) -> PathBuf {
     files(place, member).ancestors().nth(2).expect("a volume").to_owned()
 }
 
-/// A stack in which these members have the data of another stack, whose revision is higher, in their own directory.
-/// That happens if both stacks use the shared directory, or have the same namespace and name.
-fn with_foreign_data(name: &str, members: &[&str]) -> Place {
-    let (place, other) = (bootstrapped(name, 3), bootstrapped("other", 1));
-    place.put(&["key", "ours"]);
-    for _ in 0..3 {
-        other.put(&["key", "theirs"]);
-    }
-    meanwhile(&place, members, || {
-        for own in members.iter().map(|member| files(&place, member)) {
-            fs::remove_dir_all(&own).expect("the tests run as root");
-            run(Command::new("cp").arg("-a").arg(files(&other, "other-0")).arg(own)).expect(0);
-        }
-    });
-    place
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_reports_swapped_volumes_and_guides_swapping_them_back() {
@@ -70,43 +53,8 @@ fn soak_status_reports_swapped_volumes_and_guides_swapping_them_back() {
         .expect(0);
     swap();
     person.types(&quoted(&status.stdout, "kubectl -n")[0]);
-    person.sees(&["· healthy"]);
+    place.wait_until_healthy();
     assert_eq!(person.ends("swapped volumes", 3), 0);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
-    skip_unless_may_break!("a foreign volume");
-    let place = with_foreign_data("one", &["one-0"]);
-    let status = place.sees(&["quorum 2", "one-0 lets clients read and write the data of another cluster"]);
-    says(&place.tool("plan", &["--restart"]).expect(3), &["plan::other_cluster"]);
-    place.follows(&status, "Next:").expect(0);
-    place.kubectl(&["wait", "pod/one-0", "--for=condition=Ready=false", "--timeout=60s"]).expect(0);
-    let status = place.sees(&["one-0 was stopped"]);
-    place.types(&quoted(&status.stdout, "kubectl patch")[0]).expect(0);
-    says(
-        &place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0),
-        &["without saving a snapshot of its data"],
-    );
-    place.is_settled(3);
-    assert_eq!(has(&place, "key"), "ours");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluster() {
-    skip_unless_may_break!("foreign volumes");
-    let place = with_foreign_data("two", &["two-1", "two-2"]);
-    place.follows(&place.sees(&["no quorum", "set image pod two-1 two-2"]), "Next:").expect(0);
-    place
-        .kubectl(&["wait", "pod/two-1", "pod/two-2", "--for=condition=Ready=false", "--timeout=60s"])
-        .expect(0);
-    let status = place.sees(&["--recover"]);
-    place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
-    place.is_settled(3);
-    assert_eq!(has(&place, "key"), "ours");
-    assert!(volume(&place, "two-1").join(place.named_directory()).join("member").exists());
 }
 
 #[test]
@@ -127,7 +75,7 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
         place.sees(&["own-1 finds none of its own data", "own-2 finds none", "each its own volume back"]);
     swap();
     place.types(&quoted(&status.stdout, "kubectl -n")[0]).expect(0);
-    place.sees(&["· healthy"]);
+    place.wait_until_healthy();
 
     meanwhile(&place, &["own-1", "own-2"], || {
         for own in [&one, &two] {
@@ -148,13 +96,19 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack() {
-    skip_unless_may_break!("a foreign volume");
-    let (place, other) = (bootstrapped("orders", 3), bootstrapped("orders", 1));
+fn soak_members_with_the_volume_or_the_data_of_another_cluster_are_replaced() {
+    skip_unless_may_break!("foreign volumes");
+    let place = bootstrapped("orders", 3);
     place.put(&["key", "ours"]);
+    member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack(&place);
+    member_with_data_of_another_cluster_is_stopped_before_it_is_replaced(&place);
+}
+
+fn member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack(place: &Place) {
+    let other = bootstrapped("orders", 1);
     other.put(&["key", "theirs"]);
-    let (own, theirs) = (volume(&place, "orders-1"), volume(&other, "orders-0"));
-    meanwhile(&place, &["orders-1"], || {
+    let (own, theirs) = (volume(place, "orders-1"), volume(&other, "orders-0"));
+    meanwhile(place, &["orders-1"], || {
         fault(&["wipe", &place.namespace, "data-orders-1"]);
         run(Command::new("cp").arg("-aT").arg(&theirs).arg(&own)).expect(0);
     });
@@ -167,5 +121,32 @@ fn soak_member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack(
     assert!(fs::read(&foreign).expect("their database") == before, "their data was changed");
     place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
-    assert_eq!(has(&place, "key"), "ours");
+    assert_eq!(has(place, "key"), "ours");
+}
+
+/// A member has the data of another stack, whose revision is higher, in its own directory. That happens if both stacks
+/// use the shared directory, or have the same namespace and name.
+fn member_with_data_of_another_cluster_is_stopped_before_it_is_replaced(place: &Place) {
+    let other = bootstrapped("other", 1);
+    for _ in 0..3 {
+        other.put(&["key", "theirs"]);
+    }
+    meanwhile(place, &["orders-0"], || {
+        let own = files(place, "orders-0");
+        fs::remove_dir_all(&own).expect("the tests run as root");
+        run(Command::new("cp").arg("-a").arg(files(&other, "other-0")).arg(own)).expect(0);
+    });
+    let status =
+        place.sees(&["quorum 2", "orders-0 lets clients read and write the data of another cluster"]);
+    place.is_blocked_by("plan::other_cluster", &["--restart"]);
+    place.follows(&status, "Next:").expect(0);
+    place.kubectl(&["wait", "pod/orders-0", "--for=condition=Ready=false", "--timeout=60s"]).expect(0);
+    let status = place.sees(&["orders-0 was stopped"]);
+    place.types(&quoted(&status.stdout, "kubectl patch")[0]).expect(0);
+    says(
+        &place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0),
+        &["without saving a snapshot of its data"],
+    );
+    place.is_settled(3);
+    assert_eq!(has(place, "key"), "ours");
 }
