@@ -47,6 +47,14 @@ fn guarded_in_shared_directory(sections: &str, guard: &str) -> Place {
     with_running_guard(place_with_keys("orders", &file(sections, guard)).in_shared_directory())
 }
 
+/// A stack of one member whose guard runs, for the repairs that need no quorum.
+fn guarded_single_member(sections: &str, guard: &str) -> Place {
+    with_running_guard(place_with_keys(
+        "orders",
+        &file(sections, guard).replace("members = 3", "members = 1"),
+    ))
+}
+
 fn with_running_guard(place: Place) -> Place {
     run(place.apply_command().envs(crate::harness::s3::KEYS)).expect(0);
     place.guard_runs();

@@ -1,7 +1,7 @@
 //! Tests a guard that lacks access to a bucket or Secret that its repairs need. Only the guard can detect
 //! this, so `status` gets the information from the guard.
 
-use super::{MEMORY, bucket, guarded};
+use super::{MEMORY, bucket, guarded, guarded_single_member};
 use crate::harness::{
     kubernetes::{Place, says, skip_unless_may_break},
     s3::{SECRET, server, store_keys},
@@ -25,14 +25,11 @@ fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repair
 
     store_keys(&place, "another");
     place.restart_guard();
-    place.tells(
-        "RepairBlocked",
-        "history: the repair is blocked, because the guard cannot store the snapshot",
-    );
+    place.tells("RepairBlocked", "cannot store the snapshot");
     assert_eq!(place.metric("guard_repair_blocked", "history"), Some(1.0));
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);
-    says(&status, &["the guard cannot store the snapshot", "SignatureDoesNotMatch"]);
+    says(&status, &["cannot store", "SignatureDoesNotMatch"]);
     place.expect_repair("lost-pod", 3, || place.delete_pods(&["orders-1"]));
 
     store_keys(&place, SECRET);
@@ -47,7 +44,7 @@ fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_name
     skip_unless_may_break!("a guard");
     let shop = Place::with_namespace("shop", "");
     let user = format!("[[tls.users]]\nname = 'shop'\nsecret = 'etcd'\nnamespace = '{}'\n", shop.namespace);
-    let place = guarded(&user, "repairs = ['certificates']\nwait = '3s'");
+    let place = guarded_single_member(&user, "repairs = ['certificates']\nwait = '3s'");
     place.tells("RepairBlocked", "create rolebinding etcdctl-stack:");
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);

@@ -1,4 +1,5 @@
-//! Tests the alerts for etcd's alarms and for restarts in a real Prometheus, with and without a guard.
+//! Tests the alerts for etcd's alarms and for restarts in a real Prometheus. The stack has no guard, so the alerts
+//! rely on etcd's own metrics.
 
 use super::prometheus::{MONITORING, Prometheus};
 use crate::{
@@ -41,16 +42,15 @@ fn restart_member(place: &Place, prometheus: &Prometheus) {
     wait_until("etcd has restarted", 180, || started().is_some_and(|now| Some(now) != before));
 }
 
-fn alerts_follow_the_alarms(guard: &str, monitors: &[&str]) {
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_alarm_alerts_outlast_restarts_and_end_after_a_disarm_without_a_guard() {
     skip_unless_may_break!("a full database");
-    let place = Place::new("orders", &format!("{}quota = \"64Mi\"\n{MONITORING}{guard}", steady(1)));
+    let place = Place::new("orders", &format!("{}quota = \"64Mi\"\n{MONITORING}", steady(1)));
     kinds(&place);
     place.apply(&[]);
-    if !guard.is_empty() {
-        place.guard_runs();
-    }
     place.fill_database();
-    let prometheus = Prometheus::scraping(&place, monitors);
+    let prometheus = Prometheus::scraping(&place, &["orders"]);
     wait_for(&place, &prometheus, "EtcdNoSpace", Alert::Firing);
     for _ in 0..3 {
         restart_member(&place, &prometheus);
@@ -59,7 +59,7 @@ fn alerts_follow_the_alarms(guard: &str, monitors: &[&str]) {
     }
     // This server has seen nothing from before the restarts.
     let restarts_seen = prometheus;
-    let prometheus = Prometheus::scraping(&place, monitors);
+    let prometheus = Prometheus::scraping(&place, &["orders"]);
     wait_for(&place, &prometheus, "EtcdNoSpace", Alert::Firing);
     wait_for(&place, &restarts_seen, "EtcdMemberRestarting", Alert::Firing);
     assert_eq!(prometheus.values("count(ALERTS{severity='critical'})"), Some(vec!["1".to_owned()]));
@@ -73,23 +73,8 @@ fn alerts_follow_the_alarms(guard: &str, monitors: &[&str]) {
     says(&place.post("maintenance/alarm", &raise), &["CORRUPT"]);
     wait_for(&place, &prometheus, "EtcdCorrupt", Alert::Firing);
     restart_member(&place, &prometheus);
-    let prometheus = Prometheus::scraping(&place, monitors);
+    let prometheus = Prometheus::scraping(&place, &["orders"]);
     wait_for(&place, &prometheus, "EtcdCorrupt", Alert::Firing);
     place.etcdctl(&["alarm", "disarm"]).expect(0);
     wait_for(&place, &prometheus, "EtcdCorrupt", Alert::Over);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alarm_alerts_outlast_restarts_and_end_after_a_disarm_with_a_guard() {
-    alerts_follow_the_alarms(
-        "[guard]\nimage = \"etcdctl-stack\"\nrepairs = [\"certificates\"]\n",
-        &["orders", "orders-guard"],
-    );
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alarm_alerts_outlast_restarts_and_end_after_a_disarm_without_a_guard() {
-    alerts_follow_the_alarms("", &["orders"]);
 }

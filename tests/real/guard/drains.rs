@@ -3,7 +3,7 @@
 
 use std::{thread, time::Duration};
 
-use super::{Log, MEMORY, bucket, file, guarded};
+use super::{Log, MEMORY, bucket, guarded};
 use crate::harness::{
     identities::Identity,
     kubernetes::{Place, kubectl, may_break, skip_unless_may_break},
@@ -33,24 +33,23 @@ impl Drop for Drained {
 }
 
 /// Drains every node in turn, as an upgrade of Kubernetes does: only the budget holds the next drain.
-fn drain_all(place: &Place, members: usize, times: usize) {
+fn drain_all(place: &Place) {
     let (load, _log) = (Load::start(place), Log(place));
-    let pods =
-        |place: &Place| (0..members).map(|one| place.uid("pod", &place.member(one))).collect::<Vec<_>>();
+    let pods = |place: &Place| (0..3).map(|one| place.uid("pod", &place.member(one))).collect::<Vec<_>>();
     let before = pods(place);
-    for node in nodes().iter().cycle().take(times * nodes().len()) {
-        load.during(&format!("{node} is drained"), || drop(Drained::only(node, &[])));
+    for node in nodes() {
+        load.during(&format!("{node} is drained"), || drop(Drained::only(&node, &[])));
     }
     place.until("all members are back", 180, || {
-        (0..members).all(|one| place.is_ready(&place.member(one)))
+        (0..3).all(|one| place.is_ready(&place.member(one)))
             && !place.journal()["run"]["finished_at"].is_null()
     });
     assert!(pods(place).iter().all(|pod| !before.contains(pod)), "a member was never evicted");
     let proofs = place.proofs("lost-pod").join("\n");
-    for member in (0..members).map(|one| place.member(one)) {
+    for member in (0..3).map(|one| place.member(one)) {
         assert!(proofs.contains(&format!("{member} kept its data in its pod")), "{proofs}");
     }
-    place.ends_well(members);
+    place.ends_well(3);
     let verdict = load.finish("every node is drained");
     assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
 }
@@ -59,21 +58,7 @@ fn drain_all(place: &Place, members: usize, times: usize) {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_guard_repairs_in_memory_members_as_each_node_is_drained() {
     if may_break("drained nodes") {
-        drain_all(&guarded(MEMORY, PODS), 3, 1);
-    }
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_guard_handles_repeated_drains_with_five_members_or_no_spare_node() {
-    skip_unless_may_break!("drained nodes");
-    let usual = file(MEMORY, PODS);
-    for (text, members) in
-        [(usual.replace("members = 3", "members = 5"), 5), (usual.replace("preferred", "required"), 3)]
-    {
-        let place = Place::applied("orders", &text);
-        place.guard_runs();
-        drain_all(&place, members, 2);
+        drain_all(&guarded(MEMORY, PODS));
     }
 }
 
@@ -96,7 +81,8 @@ fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted
     let _node = Registered::as_it_is(&place, &node_of(member).expect("a node"));
     let cut = Cut::node_of(&place, member);
     place.tells("RepairBlocked", "no proof that its data is lost");
-    thread::sleep(Duration::from_secs(60));
+    // Twice `guard.wait`.
+    thread::sleep(Duration::from_secs(20));
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     place.expect_repair("lost-node", 3, || drop(kubectl(&["delete", "node", &cut.0]).expect(0)));

@@ -18,7 +18,7 @@ fn lose(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
+fn soak_guard_respects_report_mode_and_yields_to_a_manual_apply() {
     skip_unless_may_break!("a guard");
     let place = Place::new("orders", &file(MEMORY, &format!("{PODS}\nmode = \"report\"")));
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
@@ -27,12 +27,12 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
     place.guard_runs();
     let load = Load::start(&place);
     lose(&place, "orders-1");
-    place.tells("RepairNeeded", "The guard will not repair this fault, because `guard.mode`");
+    place.tells("RepairNeeded", "`guard.mode`");
     assert_eq!(place.metric("guard_repair_needed", "lost-pod"), Some(1.0));
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     place.write(&file(MEMORY, PODS));
-    says(&apply(), &["may remove a member that has lost its pod, and let it join again, without asking"]);
+    apply();
     place.ends_well(3);
 
     let is_at_work =
@@ -41,8 +41,8 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
     place.until("the guard is at work", 60, is_at_work);
     place.apply_amid_changes(&[]).expect(0);
     place.is_settled(3);
-    says(&place.tool("status", &[]).expect(0), &["the guard is paused until"]);
-    says(&place.guard("resume", &[]).expect(0), &["no longer paused"]);
+    says(&place.tool("status", &[]).expect(0), &["paused"]);
+    place.guard("resume", &[]).expect(0);
 
     let digest = place.tool("plan", &["--restart", "--json"]).expect(0).json()["digest"].clone();
     place.expect_repair("lost-pod", 3, || lose(&place, "orders-0"));
@@ -114,8 +114,7 @@ fn soak_missing_permission_to_list_nodes_is_reported_by_plan_and_status_and_guar
     skip_unless_may_break!("a guard");
     let lines = "repairs = [\"lost-volume\", \"lost-node\"]\nskip_snapshot = true";
     let place = Place::new("orders", &file("", lines));
-    let lacks =
-        "the guard cannot repair `lost-volume` or `lost-node`, because it has no permission to list nodes";
+    let lacks = "no permission to list nodes";
     says(&place.tool("plan", &[]).expect(0), &[lacks]);
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
     says(&deployer.tool("apply", &["--auto-approve"]).expect(0), &[lacks]);

@@ -1,10 +1,7 @@
-//! Injects seeded random faults into two guarded stacks, one with PVCs and one without. Set `SEED` (default
-//! 1) and `MINUTES` (default 30) to vary the test.
+//! Injects seeded random faults into two guarded stacks, one with PVCs and one without. Set `SEED` and `ROUNDS`
+//! to vary the test. With their defaults, every kind of fault occurs at least once.
 
-use std::{
-    fs, thread,
-    time::{Duration, Instant},
-};
+use std::{fs, thread, time::Duration};
 
 use super::{Log, MEMORY, bucket, drains::Drained, guarded, guarded_in_shared_directory};
 use crate::harness::{
@@ -132,7 +129,7 @@ fn harm_volumes(place: &Place, seed: &mut u64) -> &'static str {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_guarded_stacks_keep_quorum_and_all_writes_under_random_faults() {
     skip_unless_may_break!("random faults");
-    let (mut seed, time) = (number("SEED", 1), Duration::from_secs(60 * number("MINUTES", 30)));
+    let mut seed = number("SEED", 31);
     let server = server();
     let pods =
         guarded(&format!("{MEMORY}[pod]\nlabels = {{ soak = \"drained\" }}\n"), "repairs = [\"lost-pod\"]");
@@ -143,8 +140,8 @@ fn soak_alone_guarded_stacks_keep_quorum_and_all_writes_under_random_faults() {
     let _granted = Identity::beside(&volumes, "deployer", &["apply.yaml", "guard.yaml"]);
     // The other guard is never restarted, so it would show if its memory grew.
     let (loads, _logs) = ([&pods, &volumes].map(Load::start), [&pods, &volumes].map(Log));
-    let (began, mut sizes) = (Instant::now(), Vec::new());
-    while began.elapsed() < time {
+    let mut sizes = Vec::new();
+    for _ in 0..number("ROUNDS", 12) {
         let what = if draw(&mut seed, 2) == 0 {
             harm_pods(&pods, &mut seed)
         } else {

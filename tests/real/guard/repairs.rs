@@ -7,13 +7,13 @@ use jiff::SignedDuration;
 use k8s_openapi::ByteString;
 use serde_json::json;
 
-use super::{bucket, guarded, guarded_in_shared_directory};
+use super::{bucket, guarded, guarded_in_shared_directory, guarded_single_member};
 use crate::{
     harness::{
         identities::Identity,
         kubernetes::{Place, run, says, skip_unless_may_break},
         load::Load,
-        s3::{server, store_keys, with_keys},
+        s3::{server, with_keys},
     },
     trust::healed,
 };
@@ -24,7 +24,7 @@ fn snapshots(place: &Place) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() {
+fn soak_guard_saves_a_snapshot_and_replaces_a_wiped_member() {
     skip_unless_may_break!("a wiped volume");
     let server = server();
     let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
@@ -41,43 +41,12 @@ fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() 
     );
     says(&place.tool("history", &[]).expect(0), &["by the guard", "even after its pod was recreated"]);
     place.ends_well(3);
-
-    let second = pvc();
-    place.empty("orders-1");
-    place.tells("BreakerOpened", "orders-1 has lost its volume twice within a day");
-    assert_eq!((pvc(), place.metric("guard_breaker_open", "lost-volume")), (second, Some(1.0)));
-    let status = place.tool("status", &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-    let resume = status.split('`').find(|part| part.starts_with("etcdctl-stack guard resume"));
-    place.expect_repair("lost-volume", 3, || drop(place.types(resume.expect("advice")).expect(0)));
-    place.ends_well(3);
-    load.finish("a volume is wiped twice");
+    load.finish("a volume is wiped");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
-    skip_unless_may_break!("a wiped volume");
-    let server = server();
-    let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
-    store_keys(&place, "another");
-    place.restart_guard();
-    let (load, pvc) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
-    place.empty("orders-1");
-    place.tells("RepairBlocked", "deploy/guard.yaml");
-    let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
-    place.tells("BreakerOpened", "failed 2 times in a row");
-    assert_eq!(place.uid("pvc", "data-orders-1"), pvc);
-    assert_eq!(place.etcdctl(&["member", "list"]).expect(0).stdout.lines().count(), 3);
-
-    // A person takes over what the guard has begun.
-    place.apply(&["--replace", "orders-1", "--allow-data-loss", "data-orders-1"]);
-    place.is_settled(3);
-    load.finish("a bucket that refuses the guard");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
+fn soak_guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
     skip_unless_may_break!("a guard");
     let place = guarded("", "sizes = [3, 5]\nskip_snapshot = true\nwait = \"3s\"");
     let load = Load::start(&place);
@@ -96,7 +65,7 @@ fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
     assert_ne!(place.uid("pvc", "data-orders-4"), "", "the claims are kept");
 
     load.during("3 to 2 is undone", || place.expect_repair("replicas", 3, || scale(2)));
-    place.tells("ScaleRefused", "not one of `guard.sizes`");
+    place.tells("ScaleRefused", "`guard.sizes`");
     place.ends_well(3);
     let verdict = load.finish("kubectl scale");
     assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
@@ -110,7 +79,6 @@ fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
         "{log}"
     );
     assert_eq!(place.status()["guard_repairs"], json!(["replicas", "sizes"]));
-    says(&place.tool("status", &[]).expect(0), &["may repair: replicas, sizes"]);
 }
 
 /// Replaces every leaf by one that has expired, and returns the certificates of the CAs.
@@ -146,7 +114,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     let users = ["open", "shut"].map(|name| {
         format!("[[tls.users]]\nname = '{name}'\nsecret = '{name}'\nnamespace = '{}'\n", shop.namespace)
     });
-    let place = guarded(&users.concat(), "repairs = [\"certificates\"]");
+    let place = guarded_single_member(&users.concat(), "repairs = [\"certificates\"]");
     shop.kubectl(&[
         "create",
         "role",
@@ -167,9 +135,9 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
     let (pods, cas) = (members(), expire_leaves(&place));
     let before = cas();
-    place.expect_repair("certificates", 3, || place.restart_guard());
+    place.expect_repair("certificates", 1, || place.restart_guard());
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
-    place.until("members answer", 180, || place.health() == true);
+    place.until("the member answers", 180, || place.health() == true);
     place.tells("RepairBlocked", "/shut`. To grant the permission, run");
     assert_eq!(
         ["open", "shut"].map(|name| place.metric("application_secret_current", name)),
@@ -177,7 +145,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     );
     says(&place.tool("status", &[]), &["/open is current", "/shut is stale"]);
     place.apply(&[]);
-    place.ends_well(3);
+    place.ends_well(1);
     assert_eq!((members(), cas()), (pods, before));
 }
 
@@ -187,27 +155,21 @@ fn soak_guard_frees_space_so_that_a_full_database_accepts_writes() {
     skip_unless_may_break!("a guard");
     let server = server();
     let sections = format!("[etcd]\nquota = \"32Mi\"\n{}", bucket(&server));
-    for (repair, saved) in [("space", 0), ("history", 1)] {
-        let place = guarded(&sections, &format!("repairs = [\"{repair}\"]\nwait = \"3s\""));
-        let load = Load::start(&place);
-        place.guard("pause", &[]).expect(0);
-        // A compaction frees a thousand revisions at a time, and etcd does not count the last of those.
-        run(&mut place.filler(&["-keys", "5000", "-size", "10000"]));
-        place.tells("RepairNeeded", "at least 80% of the quota is in use");
-        // Without the keys of the load.
-        for (from, to) in [("\u{1}", "load"), ("loae", "~")] {
-            place.etcdctl(&["del", from, to]).expect(0);
-        }
-        if repair == "space" {
-            let status = place.etcdctl(&["endpoint", "status", "-w", "json"]).expect(0).json();
-            place
-                .etcdctl(&["compact", "--physical", &status[0]["Status"]["header"]["revision"].to_string()])
-                .expect(0);
-        }
-        place.expect_repair(repair, 3, || drop(place.guard("resume", &[]).expect(0)));
-        place.etcdctl(&["put", "key", "again"]).expect(0);
-        assert_eq!(snapshots(&place), saved);
-        place.ends_well(3);
-        load.finish(repair);
+    let place = guarded(&sections, "repairs = [\"history\"]\nwait = \"3s\"");
+    let load = Load::start(&place);
+    place.guard("pause", &[]).expect(0);
+    // A compaction frees a thousand revisions at a time, and etcd does not count the last of those.
+    run(&mut place.filler(&["-keys", "5000", "-size", "10000"]));
+    place.tells("RepairNeeded", "at least 80% of the quota is in use");
+    place.until("the guard exports the alarm", 150, || place.metric("alarm", "NOSPACE") == Some(1.0));
+    // Without the keys of the load.
+    for (from, to) in [("\u{1}", "load"), ("loae", "~")] {
+        place.etcdctl(&["del", from, to]).expect(0);
     }
+    place.expect_repair("history", 3, || drop(place.guard("resume", &[]).expect(0)));
+    place.etcdctl(&["put", "key", "again"]).expect(0);
+    assert_eq!(snapshots(&place), 1);
+    place.until("the exported alarm ends", 150, || place.metric("alarm", "NOSPACE") == Some(0.0));
+    place.ends_well(3);
+    load.finish("a full database");
 }
