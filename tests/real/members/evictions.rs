@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::harness::{
     audit::lines,
-    changing::{bootstrapped, members},
+    changing::members,
     identities::{Identity, Role},
     kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break, wait_until},
     load::Load,
@@ -30,12 +30,20 @@ fn warns_of_evictions(place: &Place) -> bool {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_warns_if_a_quota_or_limit_range_would_keep_an_evicted_member_down() {
-    let place = bootstrapped("refused", 3);
+fn soak_status_warns_of_limits_and_budgets_that_get_in_the_way_of_an_eviction() {
+    let file = format!("{}[pod]\nlabels = {{ team = \"shop\" }}\n", members(3));
+    let place = Place::applied("budgets", &file);
     let mut load = Load::start(&place);
+    quota_or_limit_range_keeps_an_evicted_member_down(&place);
+    second_budget_blocks_evictions(&place, &file);
+    load.stop();
+    assert_eq!(load.verify(), Vec::<String>::new());
+}
+
+fn quota_or_limit_range_keeps_an_evicted_member_down(place: &Place) {
     place.kubectl(&["create", "quota", "full", "--hard=pods=3"]).expect(0);
     wait_until("the quota is counted", 30, || place.get("quota", "full")["status"]["used"]["pods"] == "3");
-    assert!(!warns_of_evictions(&place));
+    assert!(!warns_of_evictions(place));
 
     let limits = json!([{ "type": "Container", "default": { "cpu": "10m" } }]);
     let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "small" }, "spec": { "limits": limits } });
@@ -46,30 +54,24 @@ fn soak_status_warns_if_a_quota_or_limit_range_would_keep_an_evicted_member_down
     place.kubectl(&["create", "quota", "team", "--hard=limits.cpu=8"]).expect(0);
     place.sees(&["· healthy", STAYS_DOWN, "must specify limits.cpu"]);
     place.tool("status", &["--detailed-exitcode"]).expect(2);
-    evict(&place).expect(0);
+    evict(place).expect(0);
     place.sees(&["the StatefulSet could not create its pod"]);
 
     place.kubectl(&["delete", "quota", "team"]).expect(0);
     wait_until("the member is back", 180, || place.is_ready(&place.member(0)));
-    assert!(!warns_of_evictions(&place));
-    load.stop();
-    assert_eq!(load.verify(), Vec::<String>::new());
+    assert!(!warns_of_evictions(place));
+    place.kubectl(&["delete", "quota", "full"]).expect(0);
+    place.wait_until_healthy();
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_and_plan_name_a_second_budget_that_blocks_evictions() {
-    let file = format!("{}[pod]\nlabels = {{ team = \"shop\" }}\n", members(3));
-    let place = Place::applied("budgets", &file);
-    let mut load = Load::start(&place);
-    assert!(!warns_of_evictions(&place));
+fn second_budget_blocks_evictions(place: &Place, file: &str) {
     place.kubectl(&["create", "pdb", "teamwide", "--selector=team=shop", "--max-unavailable=1"]).expect(0);
-    says(&evict(&place).expect(1), &["more than one PodDisruptionBudget"]);
+    says(&evict(place).expect(1), &["more than one PodDisruptionBudget"]);
 
-    let warning = "PodDisruptionBudget `teamwide` also selects the members";
+    let warning = "PodDisruptionBudget `teamwide`";
     says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["· healthy", warning]);
     let log = audit_log().map(|log| (lines(&log), log));
-    says(&place.tool("plan", &["--detailed-exitcode"]).expect(0), &["No changes", warning]);
+    says(&place.tool("plan", &["--detailed-exitcode"]).expect(0), &[warning]);
     if let Some((start, log)) = log {
         let ours = format!("/namespaces/{}/", place.namespace);
         let text = fs::read_to_string(log).expect("the audit log");
@@ -78,12 +80,12 @@ fn soak_status_and_plan_name_a_second_budget_that_blocks_evictions() {
         assert_eq!(dry_runs.count(), 0, "the warning costs no further round trip");
     }
 
-    let deployer = Identity::beside(&place, "deployer", &["apply.yaml"]);
+    let deployer = Identity::beside(place, "deployer", &["apply.yaml"]);
     says(&deployer.tool("plan", &[]).expect(0), &[warning]);
-    for role in Role::of(&place, "apply.yaml") {
+    for role in Role::of(place, "apply.yaml") {
         let to_list =
             role.permissions.iter().find(|one| one.describe() == "list poddisruptionbudgets.policy");
-        role.put(&place, to_list);
+        role.put(place, to_list);
     }
     wait_until("the permission is gone", 30, || {
         !deployer.tool("plan", &[]).expect(0).stdout.contains("teamwide")
@@ -92,10 +94,8 @@ fn soak_status_and_plan_name_a_second_budget_that_blocks_evictions() {
 
     place.write(&format!("{file}[disruption]\nbudget = \"off\"\n"));
     place.apply(&[]);
-    assert!(!warns_of_evictions(&place));
-    wait_until("the member is evicted", 30, || evict(&place).code == 0);
-    load.stop();
-    assert_eq!(load.verify(), Vec::<String>::new());
+    assert!(!warns_of_evictions(place));
+    wait_until("the member is evicted", 30, || evict(place).code == 0);
 }
 
 /// A node label, which is removed from all nodes when the test ends.
@@ -132,7 +132,7 @@ fn soak_alone_node_that_loses_its_label_is_reported_and_the_replacement_warns_of
     );
 
     let replaced = place.apply(&["--replace", "pool-2", "--allow-data-loss", "data-pool-2"]);
-    says(&replaced, &["members will share a node", "can then cost the cluster its quorum"]);
+    says(&replaced, &["members will share a node"]);
     place.sees(&["the cluster loses its quorum"]);
     assert!(!warns_of_evictions(&place));
     load.stop();

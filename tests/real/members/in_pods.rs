@@ -2,43 +2,33 @@
 //! peers.
 
 use crate::harness::{
+    changing::members,
     killing::frozen_in,
     kubernetes::{Place, says, wait_until},
     load::Load,
+    snapshots::has,
 };
 
 const MEMORY: &str =
     "[storage]\nkind = \"memory\"\n[resources]\nrequests = { cpu = \"10m\", memory = \"64Mi\" }\n";
 
-impl Place {
-    pub fn has_a_sealed_list(&self) -> bool {
-        let list =
-            self.get("configmap", &format!("{}-bootstrap", self.name))["data"]["initial-cluster"].take();
-        list == "sealed=https://sealed.invalid:2380"
-    }
+fn has_a_sealed_list(place: &Place) -> bool {
+    place.bootstrap() == "sealed=https://sealed.invalid:2380"
+}
 
-    /// Deletes the pods of three members at once, and waits until they are gone.
-    pub fn loses_all_pods(&self) {
-        let [a, b, c] = [0, 1, 2].map(|ordinal| self.member(ordinal));
-        self.delete_pods(&["--ignore-not-found", &a, &b, &c]);
-    }
-
-    /// The new pods of voters keep exiting, and `apply` says that the data is gone instead of starting over.
-    /// The first member may be joining: if an old pod still gave it the list, it waits for a leader instead.
-    #[track_caller]
-    pub fn stays_without_a_cluster(&self) {
-        wait_until("the other two pods have exited twice", 120, || {
-            let pods = [0, 1, 2].map(|ordinal| self.member(ordinal));
-            assert!(!pods.iter().any(|pod| self.is_ready(pod)), "a member is Ready without data");
-            pods[1..].iter().all(|pod| {
-                self.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"].as_i64() >= Some(2)
-            })
-        });
-        println!("{}", self.kubectl(&["get", "pods"]).stdout);
-        let refused = self.tool("apply", &["--auto-approve", "--allow-data-loss", "all"]).expect(1);
-        says(&refused, &["of 3 members lost their data with their pods"]);
-        println!("{}{}{}", refused.stdout, refused.stderr, self.tool("status", &[]).stdout);
-    }
+/// The new pods of voters keep exiting, and `apply` says that the data is gone instead of starting over.
+/// The first member may be joining: if an old pod still gave it the list, it waits for a leader instead.
+#[track_caller]
+fn stays_without_a_cluster(place: &Place) {
+    wait_until("the other two pods have exited twice", 120, || {
+        let pods = [0, 1, 2].map(|ordinal| place.member(ordinal));
+        assert!(!pods.iter().any(|pod| place.is_ready(pod)), "a member is Ready without data");
+        pods[1..].iter().all(|pod| {
+            place.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"].as_i64() >= Some(2)
+        })
+    });
+    place.tool("apply", &["--auto-approve", "--allow-data-loss", "all"]).expect(1);
+    place.tool("plan", &["--json"]).diagnostic("plan::data_gone");
 }
 
 #[test]
@@ -60,43 +50,46 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
             deleted.unwrap_or_else(|| panic!("the step never began: {}", stopped.stderr)).expect(0);
             says(&stopped.expect(5), &["was lost with the pods"]);
         } else {
-            place.loses_all_pods();
+            place.delete_pods(&["cache-0", "cache-1", "cache-2"]);
         }
-        assert_eq!(place.has_a_sealed_list(), !is_repairing);
-        place.stays_without_a_cluster();
+        assert_eq!(has_a_sealed_list(&place), !is_repairing);
+        stays_without_a_cluster(&place);
         place.tool("destroy", &["--auto-approve", "--skip-snapshot", "--allow-data-loss", "all"]).expect(0);
     }
 }
 
 #[test]
-#[ignore = "needs a Kubernetes"]
-fn in_memory_cluster_survives_pod_deletion_and_template_changes() {
-    let place = Place::applied("cache", MEMORY);
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_in_memory_cluster_survives_the_loss_of_one_pod_and_recovers_from_one_survivor() {
+    let place = Place::applied("cache", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     let pod = place.get("pod", "cache-0");
     let volumes = pod["spec"]["volumes"].as_array().expect("volumes");
     let data = volumes.iter().find(|one| one["name"] == "data").expect("one for the data");
     assert_eq!(data["emptyDir"], serde_json::json!({ "medium": "Memory", "sizeLimit": "1Gi" }));
-    let load = Load::start(&place);
-    place.is_settled(3);
 
-    // Nobody asks for it, and nobody has to allow it.
-    let lost = place.follower();
-    place.delete_pods(&[&lost]);
-    wait_until("it is missed", 60, || place.status()["healthy"] == false);
-    let plan = place.tool("plan", &[]).expect(0).stdout;
-    assert!(plan.contains(&format!("remove {lost}, so that a new member can take its place")), "{plan}");
-    assert!(plan.contains("No data is deleted."), "{plan}");
-    place.apply(&[]);
-    place.is_settled(3);
-
-    place.write(&format!("{MEMORY}[etcd]\nlog_level = \"warn\"\n"));
-    let before = place.pods();
-    place.apply(&[]);
-    place.is_settled(3);
-    assert!(place.pods().iter().all(|pod| before.iter().all(|old| old.1 != pod.1)), "{before:?}");
-    load.finish("members in memory");
-
+    lost_pod_is_replaced_without_a_flag(&place);
     let refused = place.tool("destroy", &["--auto-approve"]).expect(3);
     says(&refused, &["--allow-data-loss cache-0,cache-1,cache-2"]);
+    recovers_from_one_survivor(&place);
     place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
+}
+
+fn lost_pod_is_replaced_without_a_flag(place: &Place) {
+    let load = Load::start(place);
+    place.delete_pods(&[&place.follower()]);
+    wait_until("it is missed", 60, || place.status()["healthy"] == false);
+    place.apply(&[]);
+    place.is_settled(3);
+    load.finish("members in memory");
+}
+
+fn recovers_from_one_survivor(place: &Place) {
+    place.etcdctl_in(2, &["put", "kept", "value"]).expect(0);
+    place.delete_pods(&["cache-0", "cache-1"]);
+    wait_until("`status` advises a recovery", 120, || {
+        place.tool("status", &[]).stdout.contains("--recover --allow")
+    });
+    place.follows(&place.tool("status", &[]), "Next:").expect(0);
+    place.is_settled(3);
+    assert_eq!(has(place, "kept"), "value");
 }

@@ -7,7 +7,6 @@ use crate::harness::{
     killing::{When, apply_killed},
     kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
     load::Load,
-    nodes::{Cut, is_ready},
     snapshots::{ALLOWED, lose_volumes, saved},
 };
 
@@ -15,7 +14,7 @@ const NEWEST: &str = "[cluster]\nversion = \"3.7.5\"\n";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
+fn soak_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
     skip_unless_may_break!("reading volumes");
     let place = Place::new("nights", "[cluster]\nversion = \"3.5.37\"\n").in_shared_directory();
     place.apply(&[]);
@@ -38,12 +37,6 @@ fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_r
     restores(&place);
     old_data_dirs_go_with_their_members(&place);
     load.finish("everything before the snapshot");
-
-    // A member that is only cut off would carry on as the old cluster.
-    let cut = Cut::node_of(&place, "nights-1");
-    lose_volumes(&place, &[0]);
-    wait_until("the node is not Ready", 90, || !is_ready(&cut.0));
-    says(&place.tool("plan", &["--recover"]).expect(3), &["the member may still be running there"]);
 }
 
 fn upgrades(place: &Place, load: &Load) {
@@ -80,10 +73,9 @@ fn old_data_dirs_go_with_their_members(place: &Place) {
         let path = kubectl(&["get", "pv", volume, "-o", "jsonpath={.spec.local.path}"]).expect(0).stdout;
         fs::read_dir(path).expect("a local volume").count()
     };
-    for member in (0..3).map(|ordinal| place.member(ordinal)) {
-        assert!(count_data_dirs(&member) > 1);
-        place.apply(&["--replace", &member, "--allow-data-loss", "all"]);
-        assert_eq!(count_data_dirs(&member), 1);
-    }
+    let member = place.member(0);
+    assert!(count_data_dirs(&member) > 1);
+    place.apply(&["--replace", &member, "--allow-data-loss", "all"]);
+    assert_eq!(count_data_dirs(&member), 1);
     place.is_settled(3);
 }

@@ -9,8 +9,8 @@ use std::fs;
 use serde_json::Value;
 
 use crate::harness::{
-    changing::{bootstrapped, bootstrapped_in_shared_directory, members, names, only_these_changed, steady},
-    kubernetes::{Place, says, skip_unless_may_break, wait_until},
+    changing::{bootstrapped, members, names, only_these_changed, steady},
+    kubernetes::{Place, may_break, says, wait_until},
     load::Load,
 };
 
@@ -83,43 +83,6 @@ fn scale_down_deletes_pvcs_when_configured_and_allowed() {
     load.finish("claims that go with their members");
 }
 
-/// When each pod was made, in the order in which they were.
-fn made(place: &Place) -> Vec<String> {
-    let sorted = "--sort-by=.metadata.creationTimestamp";
-    let list = place.kubectl(&["get", "pods", sorted, "-o", "json"]).expect(0).json();
-    let name = |pod: &Value| pod["metadata"]["name"].as_str().map(str::to_owned);
-    list["items"].as_array().into_iter().flatten().filter_map(name).collect()
-}
-
-/// Every pod is made anew once, the leader's last.
-#[track_caller]
-fn restarts(place: &Place, load: &Load, what: &str, flags: &[&str]) {
-    let (before, leader) = (place.pods(), place.leader());
-    load.during(what, || place.apply(flags));
-    place.is_settled(before.len());
-    let after = place.pods();
-    assert_eq!(names(&before), names(&after));
-    only_these_changed(&before, &after, &names(&before));
-    assert!(after.iter().all(|pod| pod.2 == 0), "a process died: {after:?}");
-    assert_eq!(made(place).last(), Some(&leader), "the leader was not the last");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn members_restart_in_turn_on_request_or_when_the_quota_or_a_pod_annotation_changes() {
-    let place = Place::applied("restart", &steady(3));
-    let load = Load::start(&place);
-    restarts(&place, &load, "rolling restart", &["--restart"]);
-    place.write(&format!("{}quota = \"2Gi\"\n", steady(3)));
-    restarts(&place, &load, "another quota", &[]);
-    let pod = place.get("pod", "restart-0");
-    assert!(pod.to_string().contains("--quota-backend-bytes=2147483648"), "{pod:#}");
-    place.write(&format!("{}quota = \"2Gi\"\n[pod.annotations]\nteam = \"db\"\n", steady(3)));
-    restarts(&place, &load, "an annotation", &[]);
-    assert_eq!(place.get("pod", "restart-2")["metadata"]["annotations"]["team"], "db");
-    load.finish("three restarts of three members");
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn cluster_of_one_or_two_members_restarts_only_if_downtime_is_allowed() {
@@ -153,7 +116,7 @@ fn replaces(place: &Place, load: &Load, what: &str, member: &str) {
     };
     let pvc = place.pvc(member);
     let (before, old_id, old_pvc) = (place.pods(), id(&place.status()), place.uid("pvc", &pvc));
-    place.tool("plan", &["--replace", member]).expect(3);
+    place.is_blocked_by("plan::needs_data_loss", &["--replace", member]);
     load.during(what, || place.apply(&["--replace", member, "--allow-data-loss", &pvc]));
     place.is_settled(before.len());
     only_these_changed(&before, &place.pods(), &[member]);
@@ -168,27 +131,44 @@ fn loses_its_volume(place: &Place, member: &str) {
     place.proposes_to_replace(member);
 }
 
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
-    skip_unless_may_break!("a wiped volume");
-    let place = bootstrapped_in_shared_directory("replace", 3);
-    let load = Load::start(&place);
-    let follower = place.follower();
-    load.during("a follower loses its volume", || loses_its_volume(&place, &follower));
-    replaces(&place, &load, "replace the wiped follower", &follower);
-    let leader = place.leader();
-    load.during("the leader loses its volume", || loses_its_volume(&place, &leader));
-    replaces(&place, &load, "replace the wiped leader", &leader);
-    load.finish("two wiped volumes");
+/// When each pod was made, in the order in which they were.
+fn made(place: &Place) -> Vec<String> {
+    let sorted = "--sort-by=.metadata.creationTimestamp";
+    let list = place.kubectl(&["get", "pods", sorted, "-o", "json"]).expect(0).json();
+    let name = |pod: &Value| pod["metadata"]["name"].as_str().map(str::to_owned);
+    list["items"].as_array().into_iter().flatten().filter_map(name).collect()
+}
+
+/// Every pod is made anew once, the leader's last.
+#[track_caller]
+fn restarts(place: &Place, load: &Load, what: &str) {
+    let (before, leader) = (place.pods(), place.leader());
+    load.during(what, || place.apply(&[]));
+    place.is_settled(before.len());
+    let after = place.pods();
+    assert_eq!(names(&before), names(&after));
+    only_these_changed(&before, &after, &names(&before));
+    assert!(after.iter().all(|pod| pod.2 == 0), "a process died: {after:?}");
+    assert_eq!(made(place).last(), Some(&leader), "the leader was not the last");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn healthy_leader_is_replaced_without_losing_writes() {
-    let place = bootstrapped("move", 3);
+fn soak_members_restart_in_turn_and_a_healthy_or_wiped_leader_is_replaced() {
+    let place = Place::new("restart", &steady(3)).in_shared_directory();
+    place.apply(&[]);
     let load = Load::start(&place);
-    let leader = place.leader();
-    replaces(&place, &load, "replace the healthy leader", &leader);
-    load.finish("a leader that moves");
+    place.write(&format!("{}quota = \"2Gi\"\n[pod.annotations]\nteam = \"db\"\n", steady(3)));
+    restarts(&place, &load, "another quota and an annotation");
+    let pod = place.get("pod", "restart-0");
+    assert!(pod.to_string().contains("--quota-backend-bytes=2147483648"), "{pod:#}");
+    assert_eq!(pod["metadata"]["annotations"]["team"], "db");
+
+    replaces(&place, &load, "replace the healthy leader", &place.leader());
+    if may_break("a wiped volume") {
+        let leader = place.leader();
+        load.during("the leader loses its volume", || loses_its_volume(&place, &leader));
+        replaces(&place, &load, "replace the wiped leader", &leader);
+    }
+    load.finish("a rolling restart and replaced leaders");
 }

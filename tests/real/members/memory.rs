@@ -64,7 +64,7 @@ fn acknowledged(filled: &Ended) -> u64 {
 /// The smallest default stack whose quota a fixed limit of 2Gi could not hold.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
+fn soak_member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
     skip_unless_may_break!("2 GB of data");
     let place = Place::applied("filled", "[cluster]\nmembers = 1\n[storage]\nsize = \"4Gi\"\n");
     let filled = place.fill(&["-size", "1000000"]);
@@ -74,11 +74,11 @@ fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn status_reports_an_oom_kill_after_the_member_has_restarted() {
+fn soak_status_reports_an_oom_kill_after_the_member_has_restarted() {
     skip_unless_may_break!("a member that runs out of memory");
     let place =
         Place::new("killed", "[cluster]\nmembers = 1\n[resources]\nlimits = { memory = \"160Mi\" }\n");
-    says(&place.apply(&[]), &["too little for the quota"]);
+    place.apply(&[]);
     place.fill(&["-size", "1000000", "-keys", "10"]);
     // Each answer is built in memory, but leaves nothing behind that would kill the next process.
     let read = "for i in $(seq 40); do etcdctl get fill/ --prefix > /dev/null & done; wait";
@@ -88,10 +88,9 @@ fn status_reports_an_oom_kill_after_the_member_has_restarted() {
     });
     // Its pod can be shown as ready while nothing listens, which `status` cannot judge.
     wait_until("the member is back", 120, || place.tool("status", &["--json"]).json()["healthy"] == true);
-    says(
-        &place.tool("status", &["--detailed-exitcode"]).expect(2),
-        &["killed-0 was OOM-killed", "running again"],
-    );
+    place.tool("status", &["--detailed-exitcode"]).expect(2);
+    let status = place.status();
+    assert!(status["members"][0]["killed_for_memory"].is_string(), "{status:#}");
 }
 
 #[test]

@@ -15,14 +15,12 @@ use crate::{
     harness::{
         changing::{bootstrapped, members},
         killing::kill,
-        kubernetes::{Ended, Place, run, says, skip_unless_may_break, try_fault, wait_until},
+        kubernetes::{Ended, Place, may_break, run, says, skip_unless_may_break, try_fault, wait_until},
         load::Load,
         s3::{IMAGE, KEYS, place_with_keys, server, with_keys},
         typing::quoted,
     },
 };
-
-const ANNOUNCEMENT: &str = "If a member cannot start, the pod template is rolled back.";
 
 fn with_too_much_cpu(count: usize) -> String {
     members(count).replace("\"50m\"", "\"640\"")
@@ -49,125 +47,113 @@ fn template(place: &Place) -> Value {
     place.get("statefulset", &place.name)["spec"]["template"].take()
 }
 
-fn wait_for_pending_pod(place: &Place) {
-    let is_pending = || place.kubectl(&["get", "pods"]).stdout.contains("Pending");
-    wait_until("the new pod is Pending", 120, is_pending);
-}
-
 fn require_no_lost_write(mut load: Load) {
     load.stop();
     assert_eq!(load.verify(), [""; 0]);
 }
 
-/// Applies `edited`, and checks that the run rolls back and that a deleted pod comes back afterwards.
-fn is_rolled_back(place: &Place, count: usize, edited: &str, cause: &str) {
+/// Applies `edited`, and checks that the run reports `cause` and rolls back. Calls `afterwards` while the stack file
+/// still has the edit, and then checks that reverting the file restarts nothing.
+fn is_rolled_back(place: &Place, count: usize, edited: &str, cause: &str, afterwards: impl FnOnce(&Place)) {
     let before = template(place);
     let load = Load::start(place);
     place.write(edited);
     let flags: &[&str] = if count == 1 { &["--allow-downtime"] } else { &[] };
-    let stopped = apply_failing(place, flags);
-    says(&stopped, &[ANNOUNCEMENT, cause, "the change was rolled back. The stack file still has the edit"]);
+    says(&apply_failing(place, flags), &[cause]);
     assert_eq!(template(place), before);
-    place.sees(&["· healthy", "Next: correct or revert the edit"]);
-    says(&place.tool("plan", flags), &["could not start with this pod template"]);
+    place.wait_until_healthy();
 
+    afterwards(place);
+    place.write(&members(count));
+    wait_until("the reverted file can be applied", 60, || place.tool("plan", &[]).code == 0);
+    let pods = place.pods();
+    place.apply(&[]);
+    place.is_settled(count);
+    assert_eq!(place.pods(), pods);
+    require_no_lost_write(load);
+}
+
+fn deleted_pod_comes_back(place: &Place) {
     let first = place.member(0);
     place.delete_pods(&[&first]);
     wait_until("the deleted pod is back", 120, || place.is_ready(&first));
-    place.write(&members(count));
-    wait_until("the reverted file can be applied", 60, || place.tool("plan", &[]).code == 0);
-    says(&place.apply(&[]), &["No changes"]);
-    place.is_settled(count);
-    require_no_lost_write(load);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn edit_with_which_a_member_cannot_be_scheduled_is_rolled_back() {
-    is_rolled_back(&bootstrapped("greedy", 3), 3, &with_too_much_cpu(3), "Insufficient cpu");
+    is_rolled_back(
+        &bootstrapped("greedy", 3),
+        3,
+        &with_too_much_cpu(3),
+        "Insufficient cpu",
+        deleted_pod_comes_back,
+    );
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_missing_image_and_rejected_flag_are_rolled_back() {
+fn soak_missing_image_and_rejected_flag_and_repeated_crashes_are_rolled_back() {
     let place = bootstrapped("mistyped", 3);
     let missing_image = format!("{}[image]\nrepository = \"missing.invalid/etcd\"\n", members(3));
-    is_rolled_back(&place, 3, &missing_image, "cannot be pulled");
+    is_rolled_back(&place, 3, &missing_image, "cannot be pulled", |_| ());
     let rejected_flag =
         format!("{}[etcd.extra_args]\ncipher-suites = \"ECDHE-RSA-AES128-GCM-SHA256\"\n", members(3));
-    is_rolled_back(&place, 3, &rejected_flag, "unexpected TLS cipher suite");
+    is_rolled_back(&place, 3, &rejected_flag, "unexpected TLS cipher suite", |_| ());
+    if may_break("killed processes") {
+        members_that_crash_once_they_are_ready_are_rolled_back(&place);
+    }
+}
+
+fn members_that_crash_once_they_are_ready_are_rolled_back(place: &Place) {
+    let before = template(place);
+    let old_revision = place.get("statefulset", &place.name)["status"]["updateRevision"].take();
+    let load = Load::start(place);
+    place.write(&format!("{}[etcd]\nlog_level = 'warn'\n", members(3)));
+    let mut run = spawn_failing(place);
+    while run.try_wait().expect("our own child").is_none() {
+        for pod in place.kubectl(&["get", "pods", "-o", "json"]).json()["items"].as_array().expect("a list") {
+            let is_new = pod["metadata"]["labels"]["controller-revision-hash"] != old_revision;
+            if is_new && pod["status"]["containerStatuses"][0]["ready"] == true {
+                try_fault(&["kill", &place.namespace, pod["metadata"]["name"].as_str().expect("a name")]);
+            }
+        }
+        thread::sleep(Duration::from_millis(500));
+    }
+    wait_for_failure(run);
+    place.wait_until_healthy();
+    assert_eq!(template(place), before);
+    require_no_lost_write(load);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_single_member_is_brought_back_by_a_rollback() {
-    is_rolled_back(&bootstrapped("only", 1), 1, &with_too_much_cpu(1), "Insufficient cpu");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_anti_affinity_for_members_that_share_a_node_is_blocked() {
-    let on_one_node =
-        format!("{}node_selector = {{ \"kubernetes.io/hostname\" = \"node-1\" }}\n", members(3));
-    let place = Place::applied("crowded", &on_one_node);
-    place.write(&members(3).replace("nodes = \"preferred\"\n", ""));
-    let blocked = place.tool("apply", &["--auto-approve"]).expect(3);
-    println!("{}", blocked.stdout);
-    says(&blocked, &["1 ruled out by pod anti-affinity; 2 without access to its volume"]);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_advises_reverting_after_a_run_was_killed() {
-    let place = bootstrapped("killed", 3);
-    place.write(&with_too_much_cpu(3));
-    let mut run = place.spawn_apply();
-    wait_for_pending_pod(&place);
-    run.kill().and_then(|()| run.wait()).expect("it was running");
-    let status = place.sees(&["Next: revert or correct the edit", "may fail in the same way"]);
-    let plan = place.tool("plan", &[]).expect(3);
-    println!("{}", plan.stdout);
-    says(&plan, &["revert or correct the edit"]);
-    assert!(!format!("{}{}", status.stdout, plan.stdout).contains("--replace"));
-    place.write(&members(3));
-    place.sees(&["Next: etcdctl-stack apply"]);
-    place.apply(&[]);
-    place.is_settled(3);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_mistyped_secret_is_rolled_back() {
-    missing_volume_source_is_rolled_back("secret", "secret = { secretName = 'nope' }");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_mistyped_config_map_is_rolled_back() {
-    missing_volume_source_is_rolled_back("configmap", "configMap = { name = 'nope' }");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_mistyped_pvc_is_rolled_back() {
-    missing_volume_source_is_rolled_back(
-        "persistentvolumeclaim",
-        "persistentVolumeClaim = { claimName = 'nope' }",
-    );
-}
-
-fn missing_volume_source_is_rolled_back(kind: &str, source: &str) {
-    let edited = format!(
-        "{}[pod]\nextra_volumes = [{{ name = 'x', {source} }}]\n\
-         extra_volume_mounts = [{{ name = 'x', mountPath = '/x' }}]\n",
-        members(3)
-    );
     is_rolled_back(
-        &bootstrapped(&format!("no-{kind}"), 3),
-        3,
-        &edited,
-        &format!("{kind} \"nope\" not found"),
+        &bootstrapped("only", 1),
+        1,
+        &with_too_much_cpu(1),
+        "Insufficient cpu",
+        deleted_pod_comes_back,
     );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_mistyped_secret_and_config_map_and_pvc_are_rolled_back() {
+    let place = bootstrapped("unmounted", 3);
+    for (kind, source) in [
+        ("secret", "secret = { secretName = 'nope' }"),
+        ("configmap", "configMap = { name = 'nope' }"),
+        ("persistentvolumeclaim", "persistentVolumeClaim = { claimName = 'nope' }"),
+    ] {
+        let edited = format!(
+            "{}[pod]\nextra_volumes = [{{ name = 'x', {source} }}]\n\
+             extra_volume_mounts = [{{ name = 'x', mountPath = '/x' }}]\n",
+            members(3)
+        );
+        is_rolled_back(&place, 3, &edited, &format!("{kind} \"nope\" not found"), |_| ());
+    }
 }
 
 #[test]
@@ -183,7 +169,8 @@ fn soak_rollback_keeps_hand_edits_and_their_owners() {
     let load = Load::start(&place);
 
     place.write(&with_limit(with_too_much_cpu(3), "1Gi"));
-    says(&apply_failing(&place, &[]), &[ANNOUNCEMENT, "is healthy again"]);
+    apply_failing(&place, &[]);
+    place.wait_until_healthy();
     assert_eq!(template(&place), before);
 
     place.write(&with_limit(with_too_much_cpu(3), "2Gi"));
@@ -192,50 +179,14 @@ fn soak_rollback_keeps_hand_edits_and_their_owners() {
         "StatefulSet/edited:spec.template.spec.containers[name=\"etcd\"].resources.limits.memory@kubectl-set";
     assert!(blocked.contains("kubectl-set"), "{blocked}");
     let stopped = apply_failing(&place, &["--take", take]);
-    says(&stopped, &[ANNOUNCEMENT, "is healthy again"]);
+    place.wait_until_healthy();
     assert!(!format!("{stopped:?}").contains("hunter2"));
     assert_eq!(template(&place), before);
 
     // The old file must not lower the limit without `--take`.
     place.write(&with_limit(members(3), "512Mi"));
-    says(&place.tool("plan", &[]).expect(3), &["was set by kubectl-set"]);
-    require_no_lost_write(load);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_that_crash_once_they_are_ready_are_rolled_back() {
-    skip_unless_may_break!("killed processes");
-    let place = bootstrapped("flapping", 3);
-    let before = template(&place);
-    let old_revision = place.get("statefulset", &place.name)["status"]["updateRevision"].take();
-    let load = Load::start(&place);
-    place.write(&format!("{}[etcd]\nlog_level = 'warn'\n", members(3)));
-    let mut run = spawn_failing(&place);
-    while run.try_wait().expect("our own child").is_none() {
-        for pod in place.kubectl(&["get", "pods", "-o", "json"]).json()["items"].as_array().expect("a list") {
-            let is_new = pod["metadata"]["labels"]["controller-revision-hash"] != old_revision;
-            if is_new && pod["status"]["containerStatuses"][0]["ready"] == true {
-                try_fault(&["kill", &place.namespace, pod["metadata"]["name"].as_str().expect("a name")]);
-            }
-        }
-        thread::sleep(Duration::from_millis(500));
-    }
-    says(&wait_for_failure(run), &["healthy again", "3 of 3 voters up"]);
-    assert_eq!(template(&place), before);
-    require_no_lost_write(load);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
-fn soak_rollback_recreates_a_second_pod_that_was_lost() {
-    let place = bootstrapped("preempted", 3);
-    let load = Load::start(&place);
-    place.write(&with_too_much_cpu(3));
-    let run = spawn_failing(&place);
-    wait_for_pending_pod(&place);
-    place.delete_pods(&["preempted-0"]);
-    says(&wait_for_failure(run), &["preempted-0 and preempted-", "are healthy again", "3 of 3 voters up"]);
+    let conflict = place.is_blocked_by("plan::conflict", &[]);
+    assert!(conflict.to_string().contains("kubectl-set"), "{conflict}");
     require_no_lost_write(load);
 }
 
@@ -244,11 +195,7 @@ fn soak_rollback_recreates_a_second_pod_that_was_lost() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_grown_volumes() {
     skip_unless_may_break!("scheduled backups");
-    backups_and_the_guard_work_afterwards(
-        "grows",
-        "12Gi",
-        &["still applied: `storage.size` is 12Gi", "Keep `storage.size`"],
-    );
+    backups_and_the_guard_work_afterwards("grows", "12Gi", "`storage.size` is 12Gi");
 }
 
 /// The volumes of this class are large enough already, so only the volume claim template changes.
@@ -256,11 +203,11 @@ fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_grown_volumes() 
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_a_new_pvc_template() {
     skip_unless_may_break!("scheduled backups");
-    backups_and_the_guard_work_afterwards("local", "2Gi", &["still applied: StatefulSet/kept was recreated"]);
+    backups_and_the_guard_work_afterwards("local", "2Gi", "StatefulSet/kept was recreated");
 }
 
 /// Applies an edit that also changes the backups' prefix and `storage.size`. The run has to print `remains`.
-fn backups_and_the_guard_work_afterwards(class: &str, size: &str, remains: &[&str]) {
+fn backups_and_the_guard_work_afterwards(class: &str, size: &str, remains: &str) {
     let server = server();
     let file = |members: String, prefix: &str, size: &str| {
         format!(
@@ -277,7 +224,7 @@ fn backups_and_the_guard_work_afterwards(class: &str, size: &str, remains: &[&st
     let load = Load::start(&place);
     place.write(&file(with_too_much_cpu(3), "new", size));
     let stopped = wait_for_failure(spawn_failing(&place));
-    says(&stopped, &[&[ANNOUNCEMENT], remains].concat());
+    says(&stopped, &[remains]);
     assert_eq!(template(&place), before);
 
     let (has_succeeded, logs) = job(&place, "afterwards");

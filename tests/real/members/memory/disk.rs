@@ -58,7 +58,7 @@ fn soak_members_on_node_storage_are_not_evicted_for_exceeding_storage_size() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_limit_range_that_would_evict_members_blocks_the_plan() {
+fn soak_limit_range_that_would_evict_members_blocks_the_plan() {
     let file = |more: &str| format!("[storage]\nkind = \"node\"\nsize = \"1Gi\"\n{SMALL}{more}");
     let place = Place::with_namespace("ranged", "");
     wait_until("pods can be tried", 30, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
@@ -70,7 +70,8 @@ fn a_limit_range_that_would_evict_members_blocks_the_plan() {
         place.write(&file(""));
         let advice = "limits.ephemeral-storage = \"10Gi\"";
         wait_until("the limit is in force", 30, || place.tool("plan", &[]).code == 3);
-        says(&place.tool("plan", &[]), &["evicted at once", advice]);
+        place.is_blocked_by("plan::pod_refused", &[]);
+        says(&place.tool("plan", &[]), &[advice]);
         place.write(&file(advice));
         place.tool("plan", &[]).expect(0);
     }
@@ -80,18 +81,25 @@ fn a_limit_range_that_would_evict_members_blocks_the_plan() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_keep_running_and_rejoin_after_writing_more_than_the_volume_size() {
-    let file = |version: &str| {
-        format!("{SMALL}[cluster]\nversion = \"{version}\"\n[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n")
-    };
-    let with = |version: &str| {
-        let place = Place::applied("rewritten", &file(version));
-        let load = Load::start(&place);
-        place.without_restarts(|| rewrite(&place, 350, "0.3"));
-        place.apply(&["--restart"]);
-        place.is_settled(3);
-        load.finish(&format!("a bounded log on {version}"));
-    };
     thread::scope(|scope| {
-        ["3.5.37", "3.6.18", "3.7.5"].map(|version| drop(scope.spawn(move || with(version))))
+        for (version, members) in [("3.5.37", 1), ("3.6.18", 3), ("3.7.5", 1)] {
+            scope.spawn(move || log_stays_within_the_volume(version, members));
+        }
     });
+}
+
+fn log_stays_within_the_volume(version: &str, members: usize) {
+    let cluster = format!("[cluster]\nmembers = {members}\nversion = \"{version}\"\n");
+    let place = Place::applied(
+        "rewritten",
+        &format!("{SMALL}{cluster}[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n"),
+    );
+    let load = Load::start(&place);
+    place.without_restarts(|| rewrite(&place, 350, "0.3"));
+    // A single member would lose its data with its pod.
+    if members > 1 {
+        place.apply(&["--restart"]);
+    }
+    place.is_settled(members);
+    load.finish(&format!("a bounded log on {version}"));
 }
