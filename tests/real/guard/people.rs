@@ -50,7 +50,7 @@ fn soak_guard_respects_report_mode_and_yields_to_a_manual_apply() {
     says(&stale.expect(4), &["lost-pod"]);
     load.finish("a guard and a person");
 
-    place.write(&file(MEMORY, PODS).split("[guard]").next().map(str::to_owned).unwrap_or_default());
+    place.write(&file(MEMORY, PODS).split("[guard]").next().map_or_default(str::to_owned));
     apply();
     assert_eq!(place.uid("deployment", "orders-guard") + &place.uid("role", "orders-guard"), "");
     place.is_settled(3);

@@ -11,7 +11,8 @@ impl Ended {
         for document in Deserializer::from_str(&self.stdout).into_iter::<Value>() {
             let document = document.expect("JSON");
             let of_plan = document["diagnostics"].as_array().into_iter().flatten();
-            if let Some(found) = of_plan.chain([&document["diagnostic"]]).find(|found| found["code"] == code) {
+            if let Some(found) = of_plan.chain([&document["diagnostic"]]).find(|found| found["code"] == code)
+            {
                 return found.clone();
             }
         }

@@ -112,7 +112,7 @@ struct File {
 
 impl File {
     fn write(&self, place: &Place) {
-        let team = self.team.map(|team| format!("labels = {{ team = \"{team}\" }}\n")).unwrap_or_default();
+        let team = self.team.map_or_default(|team| format!("labels = {{ team = \"{team}\" }}\n"));
         let left = self.left.iter().map(|(manager, field)| {
             let Field { of: Subject { kind, suffix, .. }, path, .. } = &FIELDS[*field];
             let (name, manager, path) = (&place.name, MANAGERS[*manager], path.join("."));
