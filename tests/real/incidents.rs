@@ -10,7 +10,7 @@ mod deletions;
 mod full_disks;
 mod idle;
 mod obstacles;
-mod on_call;
+pub mod on_call;
 mod own_cost;
 mod peers;
 mod refusals;

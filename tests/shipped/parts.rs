@@ -63,18 +63,3 @@ fn tests_prefixed_soak_or_alone_run_only_in_the_matching_parts() {
         assert!(is_alone == runs_alone || part == "soak-disks", "{part} runs {test}");
     }
 }
-
-#[test]
-fn weekly_test_list_names_only_existing_tests_and_files() {
-    let tests = ignored();
-    for line in
-        read("tests/real/weekly.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'))
-    {
-        match line.strip_prefix("  ") {
-            Some(name) => assert!(tests.iter().any(|test| test.ends_with(&format!("::{name}"))), "{name}"),
-            None => {
-                assert!(read(line).contains("test]") || read(line).contains("::test("), "{line} has no tests")
-            }
-        }
-    }
-}

@@ -1,7 +1,7 @@
 //! Tests compatibility with earlier releases of the tool. `tests/run soak-releases` builds their binaries
 //! in the directory that `EARLIER_RELEASES` names.
 
-use std::{env, fs, path::PathBuf, process::Command};
+use std::{env, path::PathBuf, process::Command};
 
 use crate::data::{
     disagreeing::{advised, restored},
@@ -13,13 +13,16 @@ use crate::harness::{
     changing::members,
     killing::{When, apply_killed},
     kubernetes::{Place, run, says, skip_unless_may_break},
+    load::Load,
     s3::{IMAGE, SECRET, server, store_keys, with_keys},
     snapshots::{ALLOWED, has},
 };
+use crate::incidents::on_call::advised_value;
 
 /// The releases whose pods Argo CD may prune, and those whose pod template is not today's.
 const UNPROTECTED: [&str; 2] = ["4fbea02", "834a619"];
 const EARLIER_TEMPLATE: [&str; 3] = ["4fbea02", "834a619", "69531b2"];
+const LAST_RELEASE: &str = "7b646fe";
 
 pub fn binary(release: &str) -> PathBuf {
     PathBuf::from(env::var_os("EARLIER_RELEASES").expect("tests/run sets it")).join(release)
@@ -33,21 +36,36 @@ pub fn load_image(release: &str) -> String {
     image
 }
 
-/// Every release that has fixtures.
-fn releases() -> Vec<String> {
-    let dirs = fs::read_dir("tests/releases").expect("a folder").flatten().filter(|one| one.path().is_dir());
-    let all: Vec<String> = dirs.map(|one| one.file_name().to_string_lossy().into_owned()).collect();
-    assert!(all.len() > EARLIER_TEMPLATE.len(), "{all:?}");
-    all
+#[test]
+#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
+fn soak_stack_of_the_last_release_needs_no_restart_and_the_advised_edit_upgrades_its_etcd() {
+    let mut place = Place::new("patched", "");
+    let current = std::mem::replace(&mut place.program, binary(LAST_RELEASE));
+    place.apply(&[]);
+    place.program = current;
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+
+    let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
+    says(&status, &["etcd#22867", "etcd#23097"]);
+    let version = advised_value(&status.stdout, "cluster.version").expect("an edit");
+    let load = Load::start(&place);
+    place.write(&format!("[cluster]\nversion = \"{version}\"\n"));
+    place.apply(&[]);
+    load.finish("the advised patch release");
+    place.is_settled(3);
+    let status = place.status();
+    assert_eq!([0, 1, 2].map(|ordinal| &status["members"][ordinal]["version"]), [&version; 3]);
+    assert!(!status["attention"].to_string().contains("etcd#"), "{status}");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
-    for release in releases() {
+    // One release for each pod template. `tests/releases/` plans the stacks of all releases.
+    for release in EARLIER_TEMPLATE.into_iter().chain([LAST_RELEASE]) {
         println!("release {release}");
         let mut place = Place::new("earlier", &members(3));
-        let current = std::mem::replace(&mut place.program, binary(&release));
+        let current = std::mem::replace(&mut place.program, binary(release));
         place.apply(&[]);
         place.etcdctl(&["put", "key", "value"]).expect(0);
         place.write(&members(5));
@@ -61,7 +79,7 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
                 place.tool(command, &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
             assert_eq!(
                 said.contains("postponed until all members restart"),
-                EARLIER_TEMPLATE.contains(&&*release),
+                EARLIER_TEMPLATE.contains(&release),
                 "{said}"
             );
         };
@@ -73,7 +91,7 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
         // With the oldest release's template, the container of a joining member may exit once.
         assert_eq!(place.uid("pod", "earlier-3"), pods[3].1);
         let pods = place.pods();
-        let exposed = place.pods().into_iter().filter(|_| UNPROTECTED.contains(&&*release));
+        let exposed = place.pods().into_iter().filter(|_| UNPROTECTED.contains(&release));
         assert_eq!(
             place.unprotected("all,secret,configmap,pvc,pdb"),
             exposed.map(|pod| format!("Pod/{}", pod.0)).collect::<Vec<_>>()

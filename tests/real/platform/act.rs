@@ -132,7 +132,7 @@ impl Repository {
     /// Runs a workflow as it is in the current commit.
     fn act(&self, event: &str, workflow: &str, payload: &Value, github: &Server<GitHub>) -> Command {
         self.write("event.json", &payload.to_string());
-        let mut act = self.command(super::downloaded("act", "act"));
+        let mut act = self.command(std::env::var("CLUSTER_ACT").expect("tests/cluster/enter sets it").into());
         act.env("ACT_DISABLE_VERSION_CHECK", "1");
         act.args([event, "--workflows", &format!(".github/workflows/{workflow}.yaml")]);
         act.arg("--eventpath").arg(self.path("event.json"));

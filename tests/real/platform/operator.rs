@@ -141,7 +141,8 @@ impl Monitoring {
             job["kubernetes_sd_configs"][0]["kubeconfig_file"] = json!(variable("KUBECONFIG"));
         }
         jobs.push(json!({ "job_name": "kube-state-metrics", "static_configs": [{ "targets": [self.state_metrics] }] }));
-        Prometheus::start(Command::new(super::downloaded("prometheus-for-pods", "prometheus")), &dir, &config)
+        let program = std::env::var("CLUSTER_PROMETHEUS_3").expect("tests/cluster/enter sets it");
+        Prometheus::start(Command::new(program), &dir, &config)
     }
 }
 
