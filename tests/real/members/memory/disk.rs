@@ -82,24 +82,21 @@ fn soak_limit_range_that_would_evict_members_blocks_the_plan() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_keep_running_and_rejoin_after_writing_more_than_the_volume_size() {
     thread::scope(|scope| {
-        for (version, members) in [("3.5.37", 1), ("3.6.18", 3), ("3.7.5", 1)] {
-            scope.spawn(move || log_stays_within_the_volume(version, members));
+        for version in ["3.5.37", "3.6.18", "3.7.5"] {
+            scope.spawn(move || log_stays_within_the_volume(version));
         }
     });
 }
 
-fn log_stays_within_the_volume(version: &str, members: usize) {
-    let cluster = format!("[cluster]\nmembers = {members}\nversion = \"{version}\"\n");
+fn log_stays_within_the_volume(version: &str) {
+    let cluster = format!("[cluster]\nversion = \"{version}\"\n");
     let place = Place::applied(
         "rewritten",
         &format!("{SMALL}{cluster}[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n"),
     );
     let load = Load::start(&place);
     place.without_restarts(|| rewrite(&place, 350, "0.3"));
-    // A single member would lose its data with its pod.
-    if members > 1 {
-        place.apply(&["--restart"]);
-    }
-    place.is_settled(members);
+    place.apply(&["--restart"]);
+    place.is_settled(3);
     load.finish(&format!("a bounded log on {version}"));
 }
