@@ -37,6 +37,16 @@ fn events(place: &Place, reason: &str) -> String {
     place.kubectl(&["get", "events", &format!("--field-selector=reason={reason}")]).expect(0).stdout
 }
 
+/// Returns the watch events of the namespace's pods during `action`, including those of pods that are gone.
+fn pod_changes_during(place: &Place, action: impl FnOnce()) -> String {
+    let pods = format!("/api/v1/namespaces/{}/pods", place.namespace);
+    let before = place.kubectl(&["get", "--raw", &pods]).expect(0).json();
+    let version = before["metadata"]["resourceVersion"].as_str().expect("a version");
+    action();
+    let watch = format!("{pods}?watch=true&resourceVersion={version}&timeoutSeconds=5");
+    place.kubectl(&["get", "--raw", &watch]).expect(0).stdout
+}
+
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_all_helper_pods_run_in_a_namespace_with_strict_admission_rules() {
@@ -66,9 +76,11 @@ fn soak_all_helper_pods_run_in_a_namespace_with_strict_admission_rules() {
     place.kubectl(&["wait", "job/defragment", "--for=condition=Complete", "--timeout=120s"]).expect(0);
     let (succeeded, log) = job(&place, "scheduled");
     assert!(succeeded, "{log}");
-    place.tool("probe", &["--from", &shop.namespace]).expect(0);
-    assert!(events(&place, "FailedToRetrieveImagePullSecret").contains("only-here"));
-    assert_eq!(events(&shop, "FailedToRetrieveImagePullSecret"), "");
+    let member = place.get("pod", &place.member(0));
+    assert_eq!(member["spec"]["imagePullSecrets"][0]["name"], "only-here");
+    let probe =
+        pod_changes_during(&shop, || drop(place.tool("probe", &["--from", &shop.namespace]).expect(0)));
+    assert!(probe.contains("ADDED") && !probe.contains("only-here"), "{probe}");
 
     // This machine has no credentials, so pods also read the bucket and record each restore there.
     let snapshot = place.tool("backup", &[]).expect(0).stdout.trim().to_owned();
