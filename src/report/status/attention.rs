@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use super::{ClusterStatus, MemberStatus};
 use crate::{
     desired::{Desired, Names},
-    stack::Stack,
     value::{
         command::Command,
         member::Role,
@@ -34,10 +33,11 @@ const EXTERNAL_RENEW_ADVICE: &str =
 pub fn collect_warnings(status: &ClusterStatus, desired: &Desired) -> Vec<Message> {
     let members = &status.members;
     let urgent = oom_warnings(members).into_iter().chain(shared_node_warnings(status)).map(Message::from);
-    let later = certificate_expiry_warnings(status, &desired.names)
-        .into_iter()
-        .chain(version_warnings(members, &desired.stack));
-    urgent.chain(database_space_warning(members)).chain(later.map(Message::from)).collect()
+    urgent
+        .chain(database_space_warning(members))
+        .chain(certificate_expiry_warnings(status, &desired.names).into_iter().map(Message::from))
+        .chain(version_warnings(members, desired))
+        .collect()
 }
 
 /// Reports OOM-killed members even if they have recovered, because the kill is likely to recur.
@@ -144,22 +144,33 @@ fn certificate_expiry_warnings(status: &ClusterStatus, names: &Names) -> Vec<Str
     .collect()
 }
 
-fn version_warnings(members: &[MemberStatus], stack: &Stack) -> Vec<String> {
+fn version_warnings(members: &[MemberStatus], desired: &Desired) -> Vec<Message> {
     let versions = members.iter().filter_map(|member| member.version.as_ref()?.parse::<Version>().ok());
     let Some(oldest) = versions.min() else { return Vec::new() };
     let patch = Outdated::of(oldest).map(|outdated| {
-        let is_edited = stack.version_pinned
-            && stack.image.digest.is_none()
-            && Version::of_tag(&stack.image.tag)
-                .is_some_and(|wanted| wanted > oldest && Outdated::of(wanted).is_none());
-        if is_edited {
-            format!("{outdated}. The stack file already asks for a newer release, so run `apply`")
-        } else {
-            format!("{outdated}. To upgrade, {}", stack.image.describe_edit_to(outdated.newest))
-        }
+        let fix = describe_version_fix(outdated, desired);
+        message!("{faults}. {fix}", faults = outdated.to_string(), fix)
     });
     let minor = (oldest.minor <= 5).then(|| {
         format!("etcd 3.{} is out of date: see docs/upgrades.md for how to upgrade to 3.6", oldest.minor)
     });
-    patch.into_iter().chain(minor).collect()
+    patch.into_iter().chain(minor.map(Message::from)).collect()
+}
+
+/// Says how to leave an outdated release. If an upgrade is pending, the advice keeps that upgrade's minor version.
+fn describe_version_fix(running: Outdated, desired: &Desired) -> Message {
+    let image = &desired.stack.image;
+    let wanted = desired.later_versions.last().copied().or(Version::of_tag(&image.tag));
+    let wanted = wanted.or(desired.stack.version_pinned.then_some(desired.stack.version));
+    let newest = match wanted.filter(|wanted| *wanted > running.version) {
+        None => running.newest,
+        Some(wanted) if let Some(outdated) = Outdated::of(wanted) => outdated.newest,
+        // A digest or a floating tag may still select the old release.
+        Some(wanted) if image.digest.is_some() || Version::of_tag(&image.tag).is_none() => wanted,
+        Some(_) => {
+            let apply = Command::plain_apply();
+            return message!("The stack file already asks for a newer release, so run {apply}", apply);
+        }
+    };
+    message!("To upgrade, {edit}", edit = image.describe_edit_to(newest))
 }

@@ -30,7 +30,8 @@ const FAULTS: [Fault; 2] = [
 /// A release that has a newer patch release. Displays what is wrong with the release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outdated {
-    version: Version,
+    /// The release itself.
+    pub version: Version,
     /// The newest known release of the same minor version.
     pub newest: Version,
 }
