@@ -47,9 +47,12 @@ impl Version {
     /// The version that a new cluster runs if its stack file does not set one.
     pub const DEFAULT: Self = Self::new(3, 6, 18);
 
-    /// The newest known release of each minor version. `flags.txt` is based on these releases, and `tools/newest-etcd`
+    /// The newest known release of each minor version. `flags.txt` is based on these releases, and `tools/etcd-versions`
     /// checks that etcd has published no newer one.
     const NEWEST: [Self; 3] = [Self::new(3, 5, 37), Self::DEFAULT, Self::new(3, 7, 5)];
+
+    /// The first release of 3.7 that can replay the log entries of etcd 3.5 (etcd#22804).
+    const READS_LOGS_OF_3_5: Self = Self::new(3, 7, 4);
 
     /// The minor versions whose flags are known, oldest first.
     pub const MINORS: [u16; 3] = [5, 6, 7];
@@ -101,6 +104,11 @@ impl Version {
     /// replaced with the newest 3.5 release. Any other version is returned unchanged.
     pub fn usable(self) -> Self {
         if self.lacks_probes() { Self::newest_of_minor(5).unwrap_or(self) } else { self }
+    }
+
+    /// Returns true for the releases of 3.7 that crash on the log entries of etcd 3.5.
+    pub fn crashes_on_logs_of_3_5(self) -> bool {
+        self.minor == 7 && self < Self::READS_LOGS_OF_3_5
     }
 
     /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.

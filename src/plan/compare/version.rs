@@ -86,9 +86,13 @@ impl Comparison {
                 if runs.supported() { " without a downgrade" } else { "" }
             )));
         } else if wanted < runs {
-            self.warnings.push(
-                WarningCode::Downgrade.warning(format!("etcd will be downgraded from {runs} to {wanted}")),
-            );
+            let mut warning = format!("etcd will be downgraded from {runs} to {wanted}");
+            // An upgrade only flushes the logs for a release that needs it.
+            if wanted.crashes_on_logs_of_3_5() && !runs.crashes_on_logs_of_3_5() {
+                warning += ". If this cluster has run etcd 3.5, the first member may then crash on its old log \
+                    entries (etcd#22804). In that case, revert the edit";
+            }
+            self.warnings.push(WarningCode::Downgrade.warning(warning));
         }
     }
 }

@@ -36,9 +36,6 @@ use crate::{
     world::observed::Journal,
 };
 
-/// The first release of 3.7 that can replay the log entries of etcd 3.5 (etcd#22804).
-const READS_LOGS_OF_3_5: Version = Version::new(3, 7, 4);
-
 /// The steps that a minor version change needs in addition to the restarts.
 #[derive(Debug, Default)]
 pub struct Upgrade {
@@ -57,7 +54,7 @@ pub struct Upgrade {
 enum Preparation {
     /// etcd 3.5 can mark current members as removed when it replays a log from 3.4. etcd 3.6 rejects those members.
     CheckRemovalMarks,
-    /// etcd 3.5 leaves log entries that crash 3.7 before [`READS_LOGS_OF_3_5`], although 3.6 can read them.
+    /// etcd 3.5 leaves log entries that crash the first releases of 3.7, although 3.6 can read them.
     FlushLogs,
 }
 
@@ -170,7 +167,7 @@ fn preparation_for(context: PlanContext<'_>, wanted: Version) -> Option<Preparat
     let is_adopted = !context.desired.names.inherited.is_nothing();
     match wanted.minor {
         6 if is_adopted => Some(Preparation::CheckRemovalMarks),
-        7 if wanted < READS_LOGS_OF_3_5 => Some(Preparation::FlushLogs),
+        7 if wanted.crashes_on_logs_of_3_5() => Some(Preparation::FlushLogs),
         _ => None,
     }
 }

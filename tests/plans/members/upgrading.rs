@@ -486,5 +486,25 @@ fn stack_with_an_earlier_default_version_keeps_it_and_status_names_the_faults_an
 
     want(&mut world, "3.6.18");
     assert_eq!(titles(&world.plan()), [&[APPLY], &RESTARTS[..]].concat());
-    assert!(world.report().attention.texts().concat().ends_with("so run `apply`"));
+    assert!(world.report().attention.texts().concat().ends_with("so run `etcdctl-stack apply FILE`"));
+}
+
+#[test]
+fn advice_about_faults_keeps_the_minor_version_of_a_pending_upgrade() {
+    for running in ["3.5.35", "3.6.16"] {
+        let mut world = world(running, running);
+        world.desired = adjust_to_live(&stack("[cluster]\nversion = '3.7.3'\n"), &world.live);
+        let advice = world.report().attention.texts().remove(0);
+        assert!(advice.ends_with("set `cluster.version` to \"3.7.5\""), "{advice}");
+    }
+}
+
+#[test]
+fn downgrade_to_a_3_7_that_cannot_read_old_log_entries_warns_of_the_crash() {
+    let warns = |from, to| {
+        world(from, to).plan().warnings.iter().any(|warning| warning.message.text().contains("etcd#22804"))
+    };
+    assert!(warns("3.7.5", "3.7.3"));
+    assert!(!warns("3.7.5", "3.7.4"));
+    assert!(!warns("3.7.3", "3.7.2"));
 }
