@@ -11,6 +11,7 @@ use etcdctl_stack::{
     output::plan_file::PlanFile,
     plan::with_reconciled_journal,
     stack::parse_and_check,
+    value::version::Version,
     world::{
         observed::{Journal, Lookup, journal::Snapshot},
         recording::Recording,
@@ -169,6 +170,14 @@ fn unfinished_run_from_an_earlier_release_resumes_with_its_original_steps() {
         let mut left = then.iter().peekable();
         now.retain(|kind| left.next_if_eq(&kind).is_some() || !may_be_added.iter().any(|one| *kind == one));
         assert_eq!(now, then, "{state:?}");
+    }
+}
+
+#[test]
+fn unfinished_run_from_an_earlier_release_resumes_with_its_own_etcd_version() {
+    let default = format!(":v{}", Version::DEFAULT);
+    for state in unfinished().iter().filter(|state| !text(&state.join("recording.json")).contains(&default)) {
+        assert!(!resumed(state).1.to_string().contains(&default), "{state:?}");
     }
 }
 

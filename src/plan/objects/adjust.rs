@@ -180,7 +180,10 @@ fn with_version(desired: &Desired, version: Version) -> Desired {
 
 fn with_running_version(desired: Desired, live: &Live) -> Desired {
     let stack = &desired.stack;
-    match running_version(&desired, live).map(Version::usable) {
+    // A restore or a move prepares the data for its version before it creates the StatefulSet.
+    let restoring = live.journal.found().filter(|journal| journal.unfinished_restore().is_some());
+    let version_of_restore = || restoring?.version.as_deref()?.parse().ok();
+    match running_version(&desired, live).or_else(version_of_restore).map(Version::usable) {
         Some(version) if !stack.version_pinned && version != stack.version => with_version(&desired, version),
         _ if let Some([first, rest @ ..]) = versions::between(&desired, live).as_deref() => {
             Desired { later_versions: [rest, &[stack.version]].concat(), ..with_version(&desired, *first) }
