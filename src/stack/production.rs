@@ -102,7 +102,8 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<ChecklistGap> {
             !stack.version_pinned,
             "cluster.version",
             "a recreated stack gets the tool's default etcd version, which can change between releases",
-            "set it to the version that `status` shows. This does not restart any member",
+            "set it to the version that `status` shows, which restarts no member. If that version has known \
+             faults, `status` also names the release that fixes them",
         ),
         (
             stack.network.as_ref().is_none_or(|network| network.clients.is_none()),

@@ -149,9 +149,8 @@ impl Endpoint {
         match self.trust.as_ref().and_then(|trust| trust.rejection_reason()) {
             Some(rejection_reason) => rejection_reason,
             None if has_nothing_in_common => {
-                "the server has no cipher suite or key type in common with this tool (for example, it uses \
-                 ECDSA P-521 with TLS 1.2). Give the server an RSA or ECDSA P-256 certificate, and allow a \
-                 cipher suite with ECDHE and GCM"
+                "the server has no cipher suite or key type in common with this tool. Allow a cipher suite \
+                 with ECDHE and GCM, and give the server an RSA or ECDSA certificate"
                     .to_owned()
             }
             None => error.to_string(),
