@@ -175,7 +175,7 @@ fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
 
 #[test]
 fn destroy_does_not_record_a_version_that_never_ran() {
-    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.3\"\n");
+    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.5\"\n");
     destroyed(&world);
     assert!(world.plan().blocked.iter().any(|stop| stop.code == "plan::upgrade"));
     resumes(&wanting(&world, 3, ""));
@@ -271,7 +271,7 @@ fn rotating_the_peer_ca_of_an_in_memory_cluster_needs_a_second_plan() {
 
 #[test]
 fn destroy_forgets_the_version_of_an_upgrade_that_never_began() {
-    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.3\"\n");
+    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.5\"\n");
     interrupted_after(&world, &Intent::default(), |action| *action == Action::Snapshot);
     let world = wanting(&world, 3, "");
     destroyed(&world);

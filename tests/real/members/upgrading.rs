@@ -47,6 +47,17 @@ fn soak_cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_after_two_cancell
     assert_eq!(has(&place, "kept"), "yes");
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_cluster_upgrades_from_3_5_to_a_3_7_that_cannot_read_its_log_entries() {
+    let place = Place::applied("flushed", &file("3.5.37"));
+    place.etcdctl(&["put", "kept", "yes"]).expect(0);
+    place.write(&file("3.7.3"));
+    place.apply(&[]);
+    all_members_run(&place, "3.7.3");
+    assert_eq!(has(&place, "kept"), "yes");
+}
+
 /// Kills the run while the first member is down.
 fn start_a_downgrade_to_a_missing_image(place: &Place) {
     place.write(&format!("{}[image]\nrepository = \"localhost/no-such-etcd\"\n", file(OLDER)));
