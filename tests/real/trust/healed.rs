@@ -80,7 +80,7 @@ fn soak_one_apply_recovers_a_cluster_with_expired_cas() {
     place.delete_pods(&["--all"]);
     wait_until("every member has loaded them", 70, || (0..2).all(|one| place.is_ready(&place.member(one))));
     until(ends);
-    let plan = place.tool("plan", &[]).expect(2);
+    let plan = place.tool("plan", &[]).expect(3);
     says(&plan, &["expired-0, expired-1 together", "--allow-downtime"]);
     place.apply(&["--allow-downtime"]);
     place.is_settled(2);
