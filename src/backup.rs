@@ -63,7 +63,6 @@ use crate::{
         roster::{MemberFacts, Roster},
         rules::{
             memory,
-            restorer::OLDER_IMAGE,
             snapshots::{self, Candidate},
         },
     },
@@ -112,9 +111,6 @@ pub enum Error {
     /// A pod cannot transfer the snapshot, so this machine has to.
     #[error("{0}")]
     NeedsHelp(String),
-    /// A pod that sends a few requests to the bucket runs an older release, which has rejected its arguments.
-    #[error("{OLDER_IMAGE}")]
-    OlderImage,
     /// A pod has saved the snapshot, but could not prove it or store it.
     #[error("{0}")]
     NotStored(String),

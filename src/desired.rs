@@ -99,9 +99,6 @@ pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";
 /// An annotation on the peer Service. It names a snapshot whose keys still have to be written into the new cluster.
 pub(crate) const MISSING_KEYS: &str = "etcdctl-stack/missing-keys";
 
-/// An annotation on the peer Service. It holds a `TemplateRecord`, which describes changes to the pod template.
-pub(crate) const TEMPLATE_RECORD: &str = "etcdctl-stack/template-change";
-
 /// The Kubernetes objects and certificates that a stack needs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Desired {

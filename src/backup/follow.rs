@@ -59,16 +59,6 @@ pub(super) struct PodRun<'a> {
     pub time: Duration,
 }
 
-/// Returns the error for a pod that cannot perform its task. The backup test treats an older image differently from
-/// other failures. For a transfer, this machine takes over whatever the reason is.
-fn unable_pod_error(task: Task, stage: &Progress, why: String) -> Error {
-    if task == Task::Ask && *stage == Progress::OlderImage {
-        Error::OlderImage
-    } else {
-        Error::NeedsHelp(why)
-    }
-}
-
 impl BackupSource<'_> {
     /// Creates the pod and polls it until `finish` returns a result. The pod is deleted afterwards.
     pub(super) async fn run_pod<T>(
@@ -135,7 +125,7 @@ impl BackupSource<'_> {
                     let to_send = if unsent.is_some() { ToSend::Snapshot } else { ToSend::Nothing };
                     match task.next(name, stage.clone(), to_send) {
                         Next::Evicted(how) => return Err(Error::Evicted(key.clone(), how)),
-                        Next::DoWithout(why) => return Err(unable_pod_error(task, &stage, why)),
+                        Next::DoWithout(why) => return Err(Error::NeedsHelp(why)),
                         Next::Failed(why) => return Err(Error::Bad(why)),
                         Next::AwaitStart(why) => watch.report_wait(self.describe_pending(&found, why).await?),
                         Next::Watch => {
@@ -204,21 +194,5 @@ impl BackupSource<'_> {
             }
         };
         tokio::time::timeout(REPORTED_WITHIN, reported).await.ok()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::assert_matches;
-
-    use super::*;
-    use crate::world::rules::restorer::OLDER_IMAGE;
-
-    #[test]
-    fn older_image_is_recognized_by_the_pods_progress_and_not_by_its_words() {
-        let error = |task, stage| unable_pod_error(task, &stage, OLDER_IMAGE.to_owned());
-        assert_matches!(error(Task::Ask, Progress::OlderImage), Error::OlderImage);
-        assert_matches!(error(Task::Ask, Progress::NeedsHelp(OLDER_IMAGE.to_owned())), Error::NeedsHelp(_));
-        assert_matches!(error(Task::Store, Progress::OlderImage), Error::NeedsHelp(_));
     }
 }

@@ -17,7 +17,8 @@ use crate::{
     report::metrics::Sample,
     world::observed::{
         ancestry::LogGap,
-        guard::{OBSTACLES_PATH, Obstacle},
+        guard::{JOURNAL_FORMAT_PATH, OBSTACLES_PATH, Obstacle},
+        journal,
     },
 };
 
@@ -95,6 +96,7 @@ fn handle_request(
     let (code, text) = match (request.uri().path(), problem) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),
         (OBSTACLES_PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(obstacles).to_string()),
+        (JOURNAL_FORMAT_PATH, _) => (StatusCode::OK, serde_json::json!(journal::FORMAT_VERSION).to_string()),
         (LogGap::PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(gaps).to_string()),
         ("/readyz", None) => (StatusCode::OK, "ok\n".to_owned()),
         ("/readyz", Some(why)) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}; its log says why\n")),

@@ -8,9 +8,7 @@
 //! Requests and responses are plain JSON, because a typed read would drop the fields that a newer server has.
 
 mod adopt;
-mod audit;
 mod backup_job;
-mod backup_test;
 mod binding;
 mod budgets;
 mod changes;
@@ -18,6 +16,7 @@ mod client_record;
 mod clock;
 mod connect;
 mod content;
+mod credentials;
 mod disk_waits;
 mod dry_run;
 mod error;
@@ -59,6 +58,7 @@ mod spare_connections;
 mod started;
 mod storage_classes;
 mod their_cluster;
+mod user_name;
 mod volumes;
 mod webhook;
 mod write;

@@ -107,7 +107,7 @@ use held::Held;
 pub use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
-pub use record_run::{finished, forget_settings_before};
+pub use record_run::{finished, forget_settings_before, update_journal};
 pub(crate) use roll_back::{RollbackEnd, execute_rollback};
 use template_change::UnableToStart;
 pub(crate) use template_change::{Execution, TemplateChange, execute_template_change};
@@ -330,8 +330,6 @@ impl<'a, W: World> Run<'a, W> {
     /// that the caller knows how far a failed run got.
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
-        // The journal is about to lose the previous stack file and version, from which the record is derived.
-        self.store_template_record(self.template_change.record_at_start.clone()).await?;
         self.record_run_start(plan).await?;
         if steps_until_restored_data_is_served(plan, self.names) == Some(0) {
             self.record_choice().await?;
@@ -367,7 +365,6 @@ impl<'a, W: World> Run<'a, W> {
                 milliseconds: u64::try_from(milliseconds).unwrap_or(0),
             });
         }
-        self.store_template_record(self.template_change.record_at_end.clone()).await?;
         let end =
             record_run::RunEnd { is_complete: plan.complete, has_restarted: !plan.restarts().is_empty() };
         self.record_run_end(end).await

@@ -21,7 +21,7 @@ use crate::{
         message::{Message, message},
         quantity::join_with_and,
     },
-    world::roster::Roster,
+    world::{observed::journal::earlier::TEMPLATE_ANNOTATION, roster::Roster},
 };
 
 /// Like [`execute`](super::execute::execute), but if a restarted member cannot start, rolls back as the plan
@@ -42,12 +42,14 @@ pub async fn execute<W: World>(
     let names = &desired.names;
     let terms = rollback::terms(plan, desired, live);
     let record = rollback::record_at_start(plan, desired, observed, revision_before(&options.stack, live));
-    let at_end = rollback::record_at_end(plan, desired, &record);
-    let stored = read_record(desired, live);
+    let earlier_trial = read_record(live).trial;
+    let peer_service = live.object(&names.peer_service());
     let change = TemplateChange {
-        record_at_start: (record != stored).then(|| record.clone()),
-        resumed_from: if terms.is_some() { None } else { stored.trial.map(|trial| trial.previous_revision) },
-        record_at_end: (at_end != record && plan.resolved_intent.end.is_none()).then_some(at_end),
+        record_at_start: Some(record.clone()),
+        resumed_from: if terms.is_some() { None } else { earlier_trial.map(|trial| trial.previous_revision) },
+        record_at_end: Some(rollback::record_at_end(plan, desired, &record)),
+        is_on_peer_service: peer_service
+            .is_some_and(|service| service.annotation(TEMPLATE_ANNOTATION).is_some()),
         terms: terms.clone(),
     };
 

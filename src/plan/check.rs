@@ -34,6 +34,7 @@ pub mod backup_volume;
 mod cron_jobs;
 pub mod eviction;
 pub mod guard;
+pub mod migration;
 pub mod open_ports;
 mod permissions;
 pub mod placement;

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{Code, Draft, WarningCode, objects::adjust::has_settings_of};
 use crate::{
-    desired::{Desired, TEMPLATE_RECORD},
+    desired::Desired,
     value::{
         canonical::sha256,
         command::Command,
@@ -35,11 +35,9 @@ const RESTART_TIME: SignedDuration = SignedDuration::from_mins(10);
 /// The setting that cannot be reverted once a run has begun to grow the volumes, and the reason.
 pub(super) const KEEP_SIZE: &str = "`storage.size`, because a volume can never shrink";
 
-/// Reads the record of changes to the pod template. The record is empty if the peer Service is missing.
-pub(crate) fn read_record(desired: &Desired, live: &Live) -> TemplateRecord {
-    let text =
-        live.object(&desired.names.peer_service()).and_then(|service| service.annotation(TEMPLATE_RECORD));
-    text.map_or_default(TemplateRecord::parse)
+/// Returns the journal's record of changes to the pod template.
+pub(crate) fn read_record(live: &Live) -> TemplateRecord {
+    live.journal.found().map_or_default(|journal| journal.template_change.clone())
 }
 
 /// Hashes the settings of a stack file.
@@ -60,7 +58,7 @@ impl<'a> FailedStart<'a> {
     /// Finds the members whose pods have the new template and have never served. Members whose volumes show a fault are
     /// left out, because reverting the edit would not help them.
     pub fn find(desired: &'a Desired, live: &'a Live, roster: &Roster<'a>) -> Option<Self> {
-        let trial = read_record(desired, live).trial?;
+        let trial = read_record(live).trial?;
         let run = live.journal.found()?.run.as_ref()?;
         let has_failed_since_change = |pod: &Pod| match run.finished_at {
             None => is_failing(pod, live) || !pod.was_ready(),

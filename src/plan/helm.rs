@@ -73,7 +73,7 @@ pub(super) fn block_repeated_attempt(
         let help = message!(
             "{next_step}. To try the same values again, start a new upgrade, or under Argo CD, sync in \
              {minutes} minutes",
-            next_step = rollback::describe_next_step(desired, live, &read_record(desired, live)),
+            next_step = rollback::describe_next_step(desired, live, &read_record(live)),
             minutes = SAME_UPGRADE_TIME.as_mins()
         );
         let reason = rollback::describe_failure(desired, &failure);

@@ -19,7 +19,7 @@ use jiff::Timestamp;
 
 use super::{
     Check, Draft, Intent, WarningCode, action_hashes,
-    check::{applications, backup_volume, open_ports},
+    check::{applications, backup_volume, migration, open_ports},
     data::{
         data_place, encryption, keys,
         misdirected::Misdirected,
@@ -102,6 +102,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     backup_volume::check(plan, desired, &observed.live, intent);
     access::consent::check(plan, desired, observed);
     open_ports::check(plan, desired, &observed.live);
+    migration::check(plan, desired, &observed.live, intent);
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);
     abandoning::add_warnings(plan, desired, observed, intent);

@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Check, Draft, Ending, Intent, Restore, Warning, WarningCode, applications, check,
+    Check, Draft, Ending, Intent, Restore, Warning, WarningCode, applications,
+    check::{self, migration},
     data::{encryption, restore::rebuild, retention, vanished},
     deletes,
     ending::has_foreign_pods,
@@ -74,6 +75,8 @@ pub(crate) enum Read {
     WholeGuardView,
     /// The obstacles that the running guard reports.
     GuardObstacles,
+    /// The newest journal format that the running guard understands.
+    GuardJournalFormat,
     /// The helper pods, the Jobs of the CronJobs, and the problem that the last scheduled backup reported.
     Jobs,
     /// The gaps in the change log.
@@ -140,6 +143,7 @@ pub(crate) const PLAN: &[Read] = &[
     LimitRanges,
     Budgets,
     GuardView,
+    GuardJournalFormat,
     Revisions,
     PreviousOwner,
     SavedSnapshot,
@@ -185,6 +189,7 @@ pub(crate) fn reads_due_at(
         }
         LimitRanges => intent.end.is_none() && (!desired.schedules.is_empty() || !desired.guard.is_empty()),
         Budgets => intent.end.is_none(),
+        GuardJournalFormat => migration::image_of_remaining_guard(desired, live, intent).is_some(),
         Neighbours => intent.end == Some(Ending::Destroy),
         AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {

@@ -110,6 +110,7 @@ fn past_run_entry(run: &PastRun) -> Entry {
         steps,
         snapshot,
         repairs,
+        unknown: _,
     } = run.clone();
     let ended = if finished_at.is_some() { Ended::Finished } else { Ended::Stopped };
     Entry {

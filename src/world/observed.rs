@@ -47,7 +47,7 @@ mod quota;
 mod served;
 mod snapshots;
 mod stop_hook;
-pub(crate) mod template_record;
+pub mod template_record;
 mod volume_record;
 
 pub use ancestry::{Ancestry, LogGap};
@@ -219,9 +219,6 @@ pub struct Live {
     /// The Secrets that applications mount or have mounted, or why they cannot be read. Not serialized.
     #[serde(skip)]
     pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
-    /// The last test of the backup, if it has failed. Not serialized.
-    #[serde(skip)]
-    pub failed_backup_test: Option<FailedTest>,
     /// The problem that the last scheduled backup reported. Only read by `status`. Not serialized.
     #[serde(skip)]
     pub backup_problem: Option<BackupProblem>,
@@ -238,6 +235,9 @@ pub struct Live {
     /// Not serialized.
     #[serde(skip, default = "absent")]
     pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
+    /// The newest journal format that the running guard understands. Only read before a migration. Not serialized.
+    #[serde(skip, default = "absent")]
+    pub guard_journal_format: Lookup<String>,
     /// The network path from the applications to the members. Not serialized.
     #[serde(skip)]
     pub network: Network,
@@ -299,7 +299,6 @@ impl Live {
             evidence: BTreeMap::new(),
             lease: unread(),
             pause: None,
-            failed_backup_test: None,
             backup_problem: None,
             jobs: Jobs::default(),
             log_gaps: Vec::new(),
@@ -317,6 +316,7 @@ impl Live {
             limit_ranges: Lookup::Absent,
             budgets: None,
             guard_obstacles: Lookup::Absent,
+            guard_journal_format: Lookup::Absent,
             previous_owner: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),
             neighbours: Neighbours::default(),
@@ -354,6 +354,11 @@ impl Live {
     /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].
     pub fn version_before(&self) -> Option<Version> {
         self.journal.found()?.from_version.as_deref()?.parse().ok()
+    }
+
+    /// Returns the last test of the backup, if it has failed.
+    pub fn failed_backup_test(&self) -> Option<&FailedTest> {
+        self.journal.found()?.failed_backup_test.as_ref()
     }
 
     /// Returns the guard's pause, unless it has expired.

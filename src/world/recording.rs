@@ -40,7 +40,10 @@ use journal::Past;
 
 /// The format version, `MAJOR.MINOR`. A new minor version adds keys, which older releases reject. A new major
 /// version is an incompatible format.
-pub const FORMAT_VERSION: &str = "1.11";
+pub const FORMAT_VERSION: &str = "1.12";
+
+/// The last minor version whose journal is in a format before 2.0.
+const LAST_WITH_EARLIER_JOURNAL: u32 = 11;
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -205,7 +208,7 @@ impl Recording {
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
         value.as_object_mut().map(|fields| fields.remove("format_version"));
         earlier::upgrade_secrets_layout(&mut value);
-        let recording: Recording = serde_json::from_value(value).map_err(|error| {
+        let mut recording: Recording = serde_json::from_value(value).map_err(|error| {
             if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
                 Unreadable::Newer(version)
             } else {
@@ -218,6 +221,12 @@ impl Recording {
         }
         if !recording.pods.iter().all(|pod| is_name(&pod.name)) {
             return Err(Unreadable::Damaged("it contains a pod with an invalid name".to_owned()));
+        }
+        if minor <= LAST_WITH_EARLIER_JOURNAL
+            && let Some(past) = &mut recording.journal
+        {
+            let beside = Vec::from_iter(recording.objects.values().flatten());
+            past.migrate(&beside).map_err(|error| Unreadable::Damaged(error.to_string()))?;
         }
         Ok(recording)
     }

@@ -1,6 +1,7 @@
 //! Tests edits of the pod template with which a member cannot start, or only starts slowly. The run may be killed at any
 //! call, including those of its rollback. The user then follows the advice of `status`.
 
+mod migrating;
 mod scenarios;
 mod user;
 

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use etcdctl_stack::world::observed::Journal;
 use etcdctl_stack::{
     desired::{CLUSTER_ID, DATA_DIR, MANAGED_BY, ORDINALS, STACK_LABEL},
     engine::execute::Failure,
@@ -47,6 +48,17 @@ impl State {
     /// The ordinal of the member whose PVC or pod has this name.
     pub fn ordinal_of(&self, key: &ObjectKey) -> Option<usize> {
         (0..ORDINALS).find(|ordinal| self.names.pvc(*ordinal) == *key || self.names.pod(*ordinal) == *key)
+    }
+
+    /// Reads the journal. One that needs a migration stands for a ConfigMap of format 1.8.
+    pub fn read_journal(&self) -> Option<Journal> {
+        let journal = self.journal.clone()?;
+        if !journal.needs_migration {
+            return Some(journal);
+        }
+        let data = json!({ "format_version": "1.8", "journal": json!(journal).to_string() });
+        let beside = Vec::from_iter(self.objects.values().map(|object| &object.body));
+        Some(Journal::from_stored(&data, &beside).expect("a journal"))
     }
 
     /// Stores an object as it was sent.

@@ -139,7 +139,7 @@ impl Simulator {
                 .filter(|_| state.is_of_others())
                 .map_or(Lookup::Absent, Lookup::Found),
             neighbours: state.neighbours.clone(),
-            journal: state.journal.clone().map_or(Lookup::Absent, Lookup::Found),
+            journal: state.read_journal().map_or(Lookup::Absent, Lookup::Found),
             ..Live::unread()
         };
         with_reconciled_journal(&self.desired, live)

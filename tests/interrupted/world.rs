@@ -561,10 +561,13 @@ impl World for Simulator {
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {
-        Ok(self.read().journal.clone().unwrap_or_default())
+        Ok(self.read().read_journal().unwrap_or_default())
     }
 
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
+        if journal.needs_migration {
+            return Err(Failure::Refused("the journal has an earlier format".into()));
+        }
         let first = journal.cluster_id.is_some()
             && self.read().journal.as_ref().is_none_or(|old| old.cluster_id.is_none());
         let name = if first { "journal with cluster" } else { "journal" };

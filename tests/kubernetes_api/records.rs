@@ -51,6 +51,38 @@ async fn a_journal_is_only_replaced_if_it_has_not_changed_since_it_was_read() {
 }
 
 #[tokio::test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+async fn journal_of_an_earlier_format_is_migrated_in_place_with_the_records_beside_it() {
+    let space = Space::new("migrated");
+    let names = space.stack().names;
+    let cluster = cluster().await;
+    let reader = cluster.reader();
+    let writer = cluster.writer();
+    let name = names.journal().name;
+    let service = names.peer_service().name;
+    space.kubectl(&["create", "configmap", &name, "--from-file=journal=tests/fixtures/journals/1.3.json"]);
+    space.kubectl(&["create", "service", "clusterip", &service, "--clusterip=None"]);
+    let record = include_str!("../fixtures/template_records/2.json");
+    space.kubectl(&["annotate", "service", &service, &format!("etcdctl-stack/template-change={record}")]);
+    writer.lock(&names, "me", NOW, 30, unknown).await.unwrap();
+    let failed = r#"etcdctl-stack/backup-test-failed={"at":"2027-01-04T13:00:00Z","why":"no bucket"}"#;
+    space.kubectl(&["annotate", "lease", &names.lease().name, failed]);
+    let uid = space.get(&names.journal())["metadata"]["uid"].take();
+
+    let Lookup::Found((mut journal, version)) = reader.whole_journal(&names).await.unwrap() else {
+        panic!("no journal")
+    };
+    assert!(journal.template_change.trial.is_some() && journal.failed_backup_test.is_some());
+    let refusal = refused(writer.write_journal(&names, &journal, Some(&version)).await);
+    assert_eq!(refusal, Error::EarlierJournal(names.journal()));
+
+    journal.needs_migration = false;
+    let version = writer.write_journal(&names, &journal, Some(&version)).await.unwrap();
+    assert_eq!(reader.journal(&names).await.unwrap(), Lookup::Found((journal, version)));
+    assert_eq!(space.get(&names.journal())["metadata"]["uid"], uid);
+}
+
+#[tokio::test]
 #[ignore = "needs a real Kubernetes: make test"]
 async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
     let space = Space::new("newer");
@@ -61,14 +93,14 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
         space.kubectl(&["patch", "configmap", &names.journal().name, "--type=merge", "-p", &patch]);
     };
     writer.write_journal(&names, &Journal::default(), None).await.unwrap();
-    assert_eq!(space.get(&names.journal())["data"]["format_version"], "1.0");
+    assert_eq!(space.get(&names.journal())["data"]["format_version"], "2.0");
     set_format(Value::Null);
     assert!(reader.journal(&names).await.unwrap().found().is_some(), "no version is the first format");
 
     // The newer tool writes the journal while this one waits for its lock.
     writer.lock(&names, "newer", NOW, 3600, unknown).await.unwrap();
     let held = reader.held(&names).await.unwrap().expect("it is held");
-    set_format(json!("1.99"));
+    set_format(json!("2.99"));
     let everything =
         || space.kubectl(&["get", "leases,configmaps,secrets,services,statefulsets,pods", "-o", "json"]);
     eventually("the namespace has its ConfigMap", async || {
@@ -76,7 +108,8 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
     })
     .await;
     let before = everything();
-    let newer = Error::NewerJournal { journal: names.journal(), format: "1.99".to_owned() };
+    let evidence = "has format 2.99, but this version only reads formats up to 2.0".to_owned();
+    let newer = Error::NewerJournal { journal: names.journal(), evidence };
     assert_eq!(refused(writer.lock(&names, "me", NOW, 30, |_| true).await), newer);
     assert_eq!(refused(writer.break_lock(&names, &held, "me", NOW, 30).await), newer);
 
@@ -99,7 +132,7 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
             tool.args(command).arg(&file).current_dir(dir).env("XDG_STATE_HOME", dir).output().unwrap();
         let said = String::from_utf8_lossy(&ended.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(ended.status.code(), Some(1), "{command:?}: {said}");
-        says(&said, &["a newer version of etcdctl-stack", "has format 1.99", "upgrade etcdctl-stack"]);
+        says(&said, &["a newer version of etcdctl-stack", "has format 2.99", "upgrade etcdctl-stack"]);
         assert!(!said.contains("delete"), "{command:?}: {said}");
     }
     assert_eq!(everything(), before);

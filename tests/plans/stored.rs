@@ -3,6 +3,7 @@
 pub mod digests;
 mod growing;
 pub mod guarded;
+mod journal_formats;
 pub mod journals;
 pub mod recorded;
 pub mod required;

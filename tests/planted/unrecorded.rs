@@ -28,8 +28,9 @@ const UNRECORDED: [(&str, Plant); 14] = [
         live.lease = Lookup::Found(parsed(json!({ "identity": text, "until": FUTURE })));
     }),
     ("the Lease's pause", |live, text| live.pause = parsed(json!({ "by": text, "until": FUTURE }))),
-    ("the Lease's failed backup test", |live, text| {
-        live.failed_backup_test = parsed(json!({ "why": text, "at": FUTURE }));
+    ("the failed backup test", |live, text| {
+        let Lookup::Found(journal) = &mut live.journal else { return };
+        journal.failed_backup_test = parsed(json!({ "why": text, "at": FUTURE }));
     }),
     ("a backup's termination message", |live, text| {
         live.backup_problem = parsed(json!({ "not_pruned": text }));

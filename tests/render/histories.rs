@@ -36,6 +36,7 @@ pub fn run() -> RunRecord {
 fn past(finished_at: Option<Timestamp>) -> PastRun {
     PastRun {
         repairs: Default::default(),
+        unknown: Default::default(),
         audit: None,
         digest: "7f3a91c2".repeat(8),
         who: "ann@laptop/12".into(),

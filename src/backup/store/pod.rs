@@ -29,7 +29,7 @@ use crate::{
     },
     world::rules::{
         pvcs::disk_waits::describe_start_wait,
-        restorer::{OLDER_IMAGE, Progress, progress},
+        restorer::{Progress, progress},
     },
 };
 
@@ -223,7 +223,6 @@ impl Pods {
                 Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
                     return Err(why);
                 }
-                Some(Progress::OlderImage) => return Err(OLDER_IMAGE.to_owned()),
                 Some(Progress::Waits(why)) => {
                     describe_start_wait(why, &self.reader.pod_and_pvc_events(&pod).await)
                 }

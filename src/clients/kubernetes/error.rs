@@ -10,7 +10,7 @@ use crate::{
         message::{Message, message},
         object::ObjectKey,
     },
-    world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
+    world::observed::{Conflict, guard::is_guard},
 };
 
 /// Why a request failed.
@@ -117,16 +117,16 @@ pub enum Error {
         seconds: u32,
     },
     /// A newer version of the tool has written the journal, so this version must not change the stack.
-    #[error(
-        "a newer version of etcdctl-stack manages this stack: `{journal}` has format {format}, but this \
-         version only reads formats up to {FORMAT_VERSION}"
-    )]
+    #[error("a newer version of etcdctl-stack manages this stack: `{journal}` {evidence}")]
     NewerJournal {
         /// The ConfigMap.
         journal: ObjectKey,
-        /// The journal's format version.
-        format: String,
+        /// What shows that the journal is newer, such as its format.
+        evidence: String,
     },
+    /// The journal has an earlier format, and the writer is not a user's run.
+    #[error("`{0}` has an earlier format, which only `apply` migrates")]
+    EarlierJournal(ObjectKey),
 }
 
 impl Error {
@@ -224,7 +224,13 @@ impl Error {
                 "wait for it to finish, or run {rollback}",
                 rollback = Command::helm(["--namespace", namespace, "rollback", release])
             ),
-            Error::NewerJournal { .. } => message!("upgrade etcdctl-stack, then repeat the command"),
+            Error::NewerJournal { .. } => message!(
+                "upgrade etcdctl-stack, then repeat the command. If it runs in a pod, update `guard.image` or \
+                 the chart's `tool.image`"
+            ),
+            Error::EarlierJournal(_) => {
+                message!("run {apply}, then repeat the command", apply = Command::plain_apply())
+            }
             Error::NamespaceTerminating(_) => {
                 message!("wait until the namespace is deleted, then plan again")
             }

@@ -27,7 +27,7 @@ use super::{Error, Reader, Writer, content::Content, path};
 use crate::{
     desired::{Names, STACK_LABEL, protected},
     value::object::{Kind, ObjectKey},
-    world::observed::{LeaseHolder, Lookup},
+    world::observed::{LeaseHolder, Lookup, journal::earlier::FAILED_TEST_ANNOTATION},
 };
 
 /// A lock that this run holds.
@@ -110,6 +110,15 @@ pub(super) fn holder_from_response(response: &Result<Option<Value>, Error>) -> L
     match response {
         Ok(lease) => lease.as_ref().and_then(parse_holder).map_or(Lookup::Absent, Lookup::Found),
         Err(error) => Lookup::Failed(error.to_string()),
+    }
+}
+
+impl Lock {
+    /// Drops the record that earlier journal formats kept on the Lease. The Lease's next update stores that change.
+    pub(crate) fn drop_migrated_record(&mut self) {
+        if let Some(annotations) = self.body["metadata"]["annotations"].as_object_mut() {
+            annotations.remove(FAILED_TEST_ANNOTATION);
+        }
     }
 }
 

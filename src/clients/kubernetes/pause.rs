@@ -3,20 +3,13 @@
 
 use serde_json::{Value, json};
 
-use super::{
-    Error, Reader, Writer, backup_test,
-    lease::{holder_from_response, require_stack_label},
-    path,
-};
-use crate::{
-    desired::Names,
-    world::observed::{FailedTest, LeaseHolder, Lookup, guard::Pause},
-};
+use super::{Error, Reader, Writer, lease::require_stack_label, path};
+use crate::{desired::Names, world::observed::guard::Pause};
 
 const PAUSED_UNTIL: &str = "etcdctl-stack/guard-paused-until";
 const PAUSED_BY: &str = "etcdctl-stack/guard-paused-by";
 
-fn parse_pause(lease: &Value) -> Option<Pause> {
+pub(super) fn parse_pause(lease: &Value) -> Option<Pause> {
     let text = |name: &str| lease["metadata"]["annotations"][name].as_str();
     Some(Pause {
         until: text(PAUSED_UNTIL)?.parse().ok()?,
@@ -25,18 +18,9 @@ fn parse_pause(lease: &Value) -> Option<Pause> {
 }
 
 impl Reader {
-    /// Reads the stack's Lease. Returns the lock holder, the guard's last pause and any failed backup test.
-    pub(crate) async fn read_lease_state(
-        &self,
-        names: &Names,
-    ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {
-        let response = self.get(&names.lease()).await;
-        let lease = response.as_ref().ok().and_then(Option::as_ref);
-        (
-            holder_from_response(&response),
-            lease.and_then(parse_pause),
-            lease.and_then(backup_test::parse_failed_test),
-        )
+    /// Reads the guard's last pause. Returns `None` if there is none, or if the Lease cannot be read.
+    pub(crate) async fn read_pause(&self, names: &Names) -> Option<Pause> {
+        parse_pause(&self.get(&names.lease()).await.ok()??)
     }
 }
 

@@ -9,7 +9,7 @@ use std::{
 use futures::future::join_all;
 use serde_json::Value;
 
-use super::{Error, Reader, parse, path, permissions, secret};
+use super::{Error, Reader, journal, lease, parse, path, pause, permissions, secret};
 use crate::{
     desired::{Desired, Names, STACK_LABEL},
     value::{
@@ -107,14 +107,14 @@ impl Reader {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.get_all(keys.clone());
-        let (objects, pods, pvcs, journal, (lease, pause, failed_backup_test)) = tokio::join!(
-            objects,
-            pods,
-            self.list_pvcs(names),
-            self.journal(names),
-            self.read_lease_state(names)
-        );
-        let journal = journal?;
+        let journal_key = names.journal();
+        let lease_key = names.lease();
+        let (objects, pods, pvcs, journal, lease) =
+            tokio::join!(objects, pods, self.list_pvcs(names), self.get(&journal_key), self.get(&lease_key));
+        let lease_body = lease.as_ref().ok().and_then(Option::as_ref);
+        let bodies = objects.iter().filter_map(|(_, found)| found.as_ref().ok()?.as_ref());
+        let journal =
+            journal::parse_response(&journal_key, journal, &Vec::from_iter(bodies.chain(lease_body)))?;
         let install_id = journal.found().map(|(_, version)| version.uid.clone());
         let journal = journal.map(|(journal, _)| journal);
         let mut more = inventory_keys_to_read(names, &journal, &keys);
@@ -150,9 +150,8 @@ impl Reader {
             pods,
             journal,
             install_id,
-            lease,
-            pause,
-            failed_backup_test,
+            lease: lease::holder_from_response(&lease),
+            pause: lease_body.and_then(pause::parse_pause),
             neighbours: Neighbours { stacks, ..Neighbours::default() },
             provisioners,
             ..Live::unread()

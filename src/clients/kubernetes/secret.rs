@@ -275,7 +275,7 @@ const HARMLESS_ANNOTATIONS: [(&str, &str); 13] = [
     (DATA_DIR, "a name"),
     (crate::desired::EDITION_ANNOTATION, "a number"),
     (MISSING_KEYS, "the place of a snapshot"),
-    (crate::desired::TEMPLATE_RECORD, "hashes, names and a time"),
+    (crate::world::observed::journal::earlier::TEMPLATE_ANNOTATION, "hashes, names and a time"),
     (crate::desired::revocation::STAMP, "a hash"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
     (KEPT_FROM_HELM.0, "one word"),

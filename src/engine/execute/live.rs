@@ -143,7 +143,10 @@ impl LiveWorld {
 
     /// Releases the lock. If the release fails, the lock expires by itself.
     pub async fn unlock(self) {
-        let HeldLock { lock, .. } = self.lock.into_inner();
+        let HeldLock { mut lock, .. } = self.lock.into_inner();
+        if self.journal.into_inner().is_some_and(|version| version.is_migrated) {
+            lock.drop_migrated_record();
+        }
         drop(self.writer.unlock(lock).await);
     }
 
@@ -671,7 +674,7 @@ impl World for LiveWorld {
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {
-        let (journal, version) = match self.reader.journal(&self.names).await? {
+        let (journal, version) = match self.reader.whole_journal(&self.names).await? {
             Lookup::Found((journal, version)) => (journal, Some(version)),
             Lookup::Absent => (Journal::default(), None),
             Lookup::Failed(reason) => return Err(refused(reason)),

@@ -23,7 +23,10 @@ use crate::{
     world::observed::{
         Conflict,
         audit::{Audit, ChangedNames},
-        journal::{self, Account, Ending, Journal, PastRun, RecordedMember, StepCount},
+        journal::{
+            self, Account, Ending, Journal, PastRun, RecordedMember, StepCount, UnknownFields,
+            earlier::TEMPLATE_ANNOTATION,
+        },
     },
 };
 
@@ -45,6 +48,8 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn record_run_start(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.resolved_intent.repairs.is_empty();
+        // The guard never migrates the journal, because that locks out the copies of the tool that users still run.
+        self.journal.needs_migration &= self.is_repair;
         self.reconcile_data_dirs().await?;
         // The previous run's journal entry is about to be replaced, and may be the only record of missing keys.
         self.annotate_missing_keys().await?;
@@ -84,6 +89,7 @@ impl<W: World> Run<'_, W> {
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
             settings_before: self.journal.run.as_ref().and_then(|last| settings_before(last, stack)),
+            unknown: UnknownFields::new(),
         };
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
@@ -94,7 +100,14 @@ impl<W: World> Run<'_, W> {
         }
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
-        self.write_journal().await
+        if let Some(record) = &self.template_change.record_at_start {
+            self.journal.template_change.clone_from(record);
+        }
+        self.write_journal().await?;
+        if self.template_change.is_on_peer_service {
+            self.annotate_peer_service(TEMPLATE_ANNOTATION, None).await?;
+        }
+        Ok(())
     }
 
     /// Records a rollback as a finished run, and returns to the settings that the journal had before the failed run.
@@ -164,9 +177,11 @@ impl<W: World> Run<'_, W> {
             self.discard_unused_copy().await?;
         }
         self.clear_missing_keys_annotation().await?;
-        let now = self.world.now();
+        if let Some(record) = &self.template_change.record_at_end {
+            self.journal.template_change.clone_from(record);
+        }
         if let Some(run) = &mut self.journal.run {
-            run.finish(now);
+            run.finished_at = Some(self.world.now());
         }
         self.write_journal().await
     }
@@ -258,6 +273,22 @@ fn foreign_annotation_conflicts(pvc: &Object) -> Vec<Conflict> {
     owners.iter().flat_map(conflicts_with).collect()
 }
 
+/// Applies `change` to the journal, and skips the write if nothing changed.
+///
+/// # Errors
+///
+/// Fails without writing if the lock has been lost.
+pub async fn update_journal<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
+    let before = world.journal().await?;
+    let mut after = before.clone();
+    change(&mut after);
+    if after == before {
+        return Ok(());
+    }
+    world.hold_lock().await?;
+    world.write_journal(&after).await
+}
+
 /// Marks the journal's current run as finished. Used when the run's plan was not `complete`, but the next plan turns
 /// out to be empty. `kept_accounts` comes from that empty plan.
 ///
@@ -267,7 +298,7 @@ pub async fn finished<W: World>(world: &W, kept_accounts: Option<BTreeSet<Accoun
     let mut journal = world.journal().await?;
     journal.accounts.kept = kept_accounts;
     if let Some(run) = &mut journal.run {
-        run.finish(run.finished_at.unwrap_or(world.now()));
+        run.finished_at.get_or_insert(world.now());
     }
     world.write_journal(&journal).await
 }
@@ -353,6 +384,7 @@ fn history_entry(run: journal::RunRecord) -> PastRun {
         snapshot,
         stack: _,
         settings_before: _,
+        unknown,
     } = run;
     PastRun {
         digest,
@@ -365,6 +397,7 @@ fn history_entry(run: journal::RunRecord) -> PastRun {
         steps,
         snapshot,
         repairs: resolved_intent.repairs,
+        unknown,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Executes a rollback that `plan::rollback` has planned.
 //!
-//! The journal is written last. If the rollback is killed, the journal therefore still shows the failed run as
+//! The rollback is recorded as a run at its end. If it is killed, the journal therefore still shows the failed run as
 //! unfinished, and applying the reverted stack file does the rest. Each part reads the live state first, so it can be
 //! repeated after an outage of the API server.
 
@@ -78,7 +78,8 @@ impl<W: World> Run<'_, W> {
         self.repeat_after_outages(async |run| {
             run.journal = run.world.journal().await?;
             run.reconcile_data_dirs().await?;
-            run.store_template_record(Some(plan.record.clone())).await?;
+            run.journal.template_change = plan.record.clone();
+            run.write_journal().await?;
             if let Some(bootstrap) = &plan.bootstrap {
                 run.undo_apply(bootstrap).await?;
             }
@@ -227,7 +228,8 @@ impl<W: World> Run<'_, W> {
         for action in &plan.reapply {
             Box::pin(self.perform_action(action)).await?;
         }
-        self.store_template_record(Some(plan.record_if_reapplied.clone())).await?;
+        self.journal.template_change = plan.record_if_reapplied.clone();
+        self.write_journal().await?;
         Err(Halt::because(format!(
             "{} has started the new version of etcd after all, so the StatefulSet keeps the new pod template",
             pod.name

@@ -14,7 +14,7 @@ use super::{
     until::{Deadline, HALF_A_SECOND, PollOutcome, Probe},
 };
 use crate::{
-    desired::{Names, TEMPLATE_RECORD},
+    desired::Names,
     plan::{Action, Plan},
     report::{Event, Report},
     world::{
@@ -26,10 +26,12 @@ use crate::{
 /// What a run does about its change to the pod template, besides the plan's steps.
 #[derive(Default)]
 pub(crate) struct TemplateChange {
-    /// The record to store before the first step.
+    /// The record to store before the first step. `None` keeps the journal's record.
     pub record_at_start: Option<TemplateRecord>,
     /// The record to store after the last step.
     pub record_at_end: Option<TemplateRecord>,
+    /// Whether the peer Service still has the record, as it did under earlier journal formats.
+    pub is_on_peer_service: bool,
     /// The terms of the rollback, for as long as one is possible.
     pub terms: Option<RollbackTerms>,
     /// If an earlier run left the change unfinished, the ControllerRevision from before that change.
@@ -74,12 +76,6 @@ pub(crate) async fn execute_template_change<W: World>(
 }
 
 impl<W: World> Run<'_, W> {
-    /// Stores the record on the peer Service. Does nothing if `record` is `None`.
-    pub(super) async fn store_template_record(&mut self, record: Option<TemplateRecord>) -> Result<(), Halt> {
-        let Some(record) = record else { return Ok(()) };
-        self.annotate_peer_service(TEMPLATE_RECORD, record.to_annotation().as_deref()).await
-    }
-
     /// If a rollback is still possible, waits until the members with the new template are steady. `done` is the number
     /// of completed steps.
     pub(super) async fn check_new_template_after_step(&mut self, done: usize) -> Result<(), Halt> {

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use crate::{
     desired::{Names, Window},
-    engine::execute::{Failure, Options, StopSignal, World, execute, finished, perform_single_action},
+    engine::execute::{
+        Failure, Options, StopSignal, World, execute, finished, perform_single_action, update_journal,
+    },
     plan::{
         Action, Plan, action_hashes,
         guard::{Notice, Reason, Task, scaled_during},
@@ -173,18 +175,6 @@ fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
         commit: None,
         step_timeout: STEP_TIMEOUT,
     }
-}
-
-/// Applies `change` to the journal, and skips the write if nothing changed.
-async fn update_journal<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
-    let before = world.journal().await?;
-    let mut after = before.clone();
-    change(&mut after);
-    if after == before {
-        return Ok(());
-    }
-    world.hold_lock().await?;
-    world.write_journal(&after).await
 }
 
 /// Seals the bootstrap list after an incomplete repair, so that members without data cannot start. The plan's last

@@ -255,7 +255,7 @@ impl Guard<'_> {
     /// outlasts the grace period, or if the pod is shutting down.
     async fn stop_on_pause_or_shutdown(&self, stop: &StopSignal) -> ! {
         let asked = async {
-            let pause = async || self.reader.read_lease_state(&self.names).await.1;
+            let pause = async || self.reader.read_pause(&self.names).await;
             while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {
                 sleep(Duration::from_secs(1)).await;
             }

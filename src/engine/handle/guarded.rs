@@ -44,7 +44,7 @@ impl Handle {
     pub async fn resume_guard(&self, names: &Names) -> Result<(Vec<Repair>, Option<Pause>), Error> {
         let reader = self.reader();
         let journal = reader.journal(names).await?;
-        let paused = reader.read_lease_state(names).await.1.filter(|pause| pause.until > self.now());
+        let paused = reader.read_pause(names).await.filter(|pause| pause.until > self.now());
         let closed = match journal.found() {
             Some((journal, _)) if !journal.guard.breakers.is_empty() => {
                 self.reset_repair_circuit_breakers(names).await?

@@ -254,6 +254,11 @@ impl<'a> Survey<'a> {
                     to.live.guard_obstacles = value
                 })
             }
+            Read::GuardJournalFormat => {
+                deferred_update(super::guard::fetch_journal_format(reader, names).await, |to, value| {
+                    to.live.guard_journal_format = value
+                })
+            }
             Read::Jobs => {
                 let (jobs, problem) = reader.scheduled_jobs(names).await;
                 Box::new(move |observed: &mut Observed| {

@@ -19,7 +19,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let namespace = &desired.names.namespace;
     let is_resumed = live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
     let configures_backup = is_due(desired, live, plan)
-        && live.failed_backup_test.is_none()
+        && live.failed_backup_test().is_none()
         && !is_resumed
         && plan.resolved_intent.restore.is_none();
     let refuse = |reason: String, help: &str| {

@@ -18,7 +18,7 @@ use crate::{
     },
     world::{
         observed::{FailedTest, Live, Lookup, ResolvedIntent},
-        rules::{policies::isolates, restorer::OLDER_IMAGE},
+        rules::policies::isolates,
     },
 };
 
@@ -32,7 +32,7 @@ pub fn is_due(desired: &Desired, live: &Live, plan: &Draft) -> bool {
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.resolved_intent.end.is_none());
     let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);
     plan.resolved_intent.end.is_none()
-        && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
+        && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test().is_some())
 }
 
 /// What a backup test has shown. The text is a warning for the user.
@@ -70,14 +70,7 @@ pub fn unresolved_failure<'a>(
     live: &'a Live,
     last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
-    let failed = live.failed_backup_test.as_ref()?;
-    // The Lease stores the failure only as text, and an older image may have written it.
-    if failed.why.starts_with(OLDER_IMAGE) {
-        // A Ready streamer proves nothing here. The streamer does not use `keep_daily`, so it can become Ready even
-        // with the older image.
-        let persists = older_image_failure(desired).is_some() && last_backup < Some(failed.at);
-        return persists.then_some(failed);
-    }
+    let failed = live.failed_backup_test()?;
     let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
@@ -98,7 +91,7 @@ pub fn describe_unready_streamer(names: &Names) -> Message {
 
 /// Describes when and why the backup test failed, and how to repeat it.
 ///
-/// The Lease stores the reason only as text, which is foreign. If it starts with our own advice about the
+/// The journal stores the reason only as text, which is foreign. If it starts with our own advice about the
 /// streamer, we show our own copy of that advice, whose command can be pointed at the reader's cluster.
 pub fn describe(names: &Names, FailedTest { at, why }: &FailedTest) -> Message {
     let advice = describe_unready_streamer(names);
@@ -128,26 +121,6 @@ pub fn describe_untested(desired: &Desired, why: &str) -> Message {
         message!("Run {backup} to test it", backup = Command::tool("backup"))
     };
     message!("the backup was not tested: {why}. {advice}", why, advice)
-}
-
-/// Returns the error message for a `backup.image` from an older release. Returns `None` unless the stack file sets a
-/// key that older images reject: `backup.compress` or `backup.keep_daily`.
-pub fn older_image_failure(desired: &Desired) -> Option<String> {
-    let backup = desired.stack.backup.as_ref()?;
-    let key = if backup.compress {
-        "backup.compress"
-    } else {
-        backup.schedule.as_ref()?.keep_daily.and(Some("backup.keep_daily"))?
-    };
-    let log = if backup.compress && desired.streamer.is_some() {
-        ". Continuous backups may also fail until you update the image"
-    } else {
-        ""
-    };
-    Some(format!(
-        "{OLDER_IMAGE}, which does not support `{key}`. New backups will fail, and no existing backups will be \
-         deleted. Update `backup.image` to an image of this release, with a new tag{log}"
-    ))
 }
 
 /// The error message for a backup test that was interrupted or timed out.
@@ -245,24 +218,5 @@ mod tests {
         assert!(advice.contains("`kubectl -n b create job backup-test --from=cronjob/a-backup`"), "{advice}");
         desired.stack.backup.as_mut().unwrap().schedule = None;
         assert!(describe_untested(&desired, "no node").text().contains("`etcdctl-stack backup FILE`"));
-    }
-
-    #[test]
-    fn old_backup_image_is_reported_until_a_backup_succeeds_or_keep_daily_is_unset() {
-        let desired = with_backup("keep_daily = 3\ncontinuous = '1h'");
-        let mut live = Live::unread();
-        let mut streamer = desired.streamer.clone().unwrap();
-        streamer.body["metadata"]["generation"] = json!(1);
-        streamer.body["status"] = json!({
-            "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1, "availableReplicas": 1,
-            "conditions": [{ "lastUpdateTime": "2027-01-01T00:00:00Z" }],
-        });
-        assert!(is_rolled_out(&streamer.body));
-        live.objects.insert(streamer.key.clone(), Lookup::Found(streamer));
-        live.failed_backup_test =
-            older_image_failure(&desired).map(|why| FailedTest { at: Timestamp::UNIX_EPOCH, why });
-        assert!(unresolved_failure(&desired, &live, None).is_some());
-        assert!(unresolved_failure(&desired, &live, Some(Timestamp::MAX)).is_none());
-        assert!(unresolved_failure(&with_backup(""), &live, None).is_none());
     }
 }

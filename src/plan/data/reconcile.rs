@@ -68,16 +68,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
             record.served = Served::infer_from_journal(&journal, annotations.active_data_dir(&journal))
         }
         Freshness::RecordIsNewer => {
-            let Journal { run, history, inventory, guard, auth, expect_required_since, .. } = journal;
-            journal = Journal {
-                run,
-                history,
-                inventory,
-                guard,
-                auth,
-                expect_required_since,
-                ..record.to_journal(pvcs, bootstrap_data_dir)
-            };
+            journal = journal.with_cluster_records_of(record.to_journal(pvcs, bootstrap_data_dir));
             accept_inherited_data_dir(names, &mut journal);
         }
         Freshness::Unknown => record.served.mark_possibly_served(annotations.active_data_dir(&journal)),

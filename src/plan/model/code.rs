@@ -47,6 +47,7 @@ codes! {
     ForeignObject: "plan::foreign_object",
     BootstrapPvc: "plan::founding_claim",
     Gap: "plan::gap",
+    GuardImage: "plan::guard_image",
     Hibernate: "plan::hibernate",
     Immutable: "plan::immutable",
     ImportedCa: "plan::imported_authority",

@@ -37,7 +37,7 @@ pub(crate) fn record_at_start(
     helm: Option<HelmRevision>,
 ) -> TemplateRecord {
     let live = &observed.live;
-    let mut record = read_record(desired, live);
+    let mut record = read_record(live);
     let Some(steps) = steps_of_rollout(plan, desired) else { return record };
     let Some(revision) = update_revision(desired, live) else { return record };
     let previous = Previous::of(desired, live);
@@ -72,6 +72,9 @@ pub(crate) fn record_at_start(
 
 /// Returns the record for a run that has completed this plan.
 pub(crate) fn record_at_end(plan: &Plan, desired: &Desired, record: &TemplateRecord) -> TemplateRecord {
+    if plan.resolved_intent.end.is_some() {
+        return TemplateRecord::default();
+    }
     let has_healthy_members = !plan.restarts().is_empty() || are_all_members_healthy(plan);
     if !plan.complete || !has_healthy_members || !plan.resolved_intent.repairs.is_empty() {
         return record.clone();
@@ -110,7 +113,7 @@ pub(crate) fn is_rollback(run: &RunRecord, live: &Live) -> bool {
 /// rollback when it began, and never marked it as finished.
 pub(super) fn is_complete_rollback_of_earlier_release(desired: &Desired, live: &Live) -> bool {
     let Some(run) = live.journal.found().and_then(|journal| journal.unfinished()) else { return false };
-    let TemplateRecord { trial, failure } = read_record(desired, live);
+    let TemplateRecord { trial, failure } = read_record(live);
     let is_restored = run.steps.done == run.steps.all
         || trial.is_some_and(|trial| update_revision(desired, live) == Some(&trial.previous_revision));
     is_restored && failure.is_some_and(|failure| failure.rollback == run.digest)
@@ -118,7 +121,7 @@ pub(super) fn is_complete_rollback_of_earlier_release(desired: &Desired, live: &
 
 /// Returns the recorded failure, if the stack file has the same pod template again.
 pub(crate) fn repeated_failure(desired: &Desired, live: &Live) -> Option<FailedTemplate> {
-    read_record(desired, live).failure.filter(|failure| failure.template == template_hash(desired))
+    read_record(live).failure.filter(|failure| failure.template == template_hash(desired))
 }
 
 /// Says when a template failed, and for which member.
@@ -157,7 +160,7 @@ pub(crate) fn describe_next_step(desired: &Desired, live: &Live, record: &Templa
 /// Returns the advice of `status` after a rollback. Returns `None` if the last run was not rolled back, or if the stack
 /// file has a corrected pod template, which the user only has to apply.
 pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live) -> Option<Message> {
-    let record = read_record(desired, live);
+    let record = read_record(live);
     let failure = record.failure.as_ref()?;
     let journal = live.journal.found()?;
     let run = journal.run.as_ref()?;

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::{Previous, record::failed_template};
 use crate::{
-    desired::{Desired, TEMPLATE_RECORD, desired, guard, parse_applied_stack},
+    desired::{Desired, desired, guard, parse_applied_stack},
     plan::{Action, Placeholder, Plan, adjust_to_live, failed_start::stack_hash},
     stack::{changed_keys, with_volumes_of},
     value::{
@@ -24,6 +24,7 @@ use crate::{
     world::{
         observed::{
             Journal, Live,
+            journal::earlier::TEMPLATE_ANNOTATION,
             template_record::{HelmRevision, TemplateRecord},
         },
         rules::starting::RollbackTerms,
@@ -54,7 +55,7 @@ pub(crate) struct FailedRun<'a> {
 /// What a rollback does, in the order of the fields.
 pub(crate) struct RollbackPlan {
     pub terms: RollbackTerms,
-    /// The record to store on the peer Service.
+    /// The record to store in the journal.
     pub record: TemplateRecord,
     /// Restores the keys of the bootstrap ConfigMap that the old template reads.
     pub bootstrap: Option<Undo>,
@@ -211,7 +212,7 @@ fn values_to_restore(old: &Object, applied: &Object, previous: &Desired, recorde
             old.body["data"][key] = value.clone();
         }
     } else if old.key == names.peer_service() {
-        Path::of(&["metadata", "annotations", TEMPLATE_RECORD]).remove(&mut old.body);
+        Path::of(&["metadata", "annotations", TEMPLATE_ANNOTATION]).remove(&mut old.body);
     } else if old.key == names.guard(Kind::ConfigMap) {
         guard::transfer_approval(&mut old, &previous.stack, &recorded.stack);
     }

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use crate::{
     value::object::{Object, items},
-    world::rules::restorer::{OLDER_IMAGE, Progress, progress},
+    world::rules::restorer::{Progress, progress},
 };
 
 /// A pod of a backup or defragmentation Job.
@@ -57,7 +57,6 @@ impl<'a> JobPod<'a> {
     pub fn reason(self) -> Option<String> {
         match progress(self.pod) {
             Progress::Failed(why) | Progress::NeedsHelp(why) => Some(why),
-            Progress::OlderImage => Some(OLDER_IMAGE.to_owned()),
             Progress::Evicted(how) => Some(format!("its pod {how}")),
             Progress::Waits(why) if !why.is_empty() => Some(format!("its pod has not started{why}")),
             _ => None,

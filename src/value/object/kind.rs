@@ -110,11 +110,6 @@ impl Kind {
         if self == Kind::RbacRole { Kind::Role } else { self }.to_string()
     }
 
-    /// Returns true for the kinds of a guard's objects, except ConfigMap. The streamer's Deployment matches too.
-    pub(crate) fn is_guard_kind(self) -> bool {
-        matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
-    }
-
     /// Whether objects of this kind belong to a namespace.
     pub fn namespaced(self) -> bool {
         matches!(self.scope(), Scope::Namespace | Scope::Stack)

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 /// How many bytes each list of names may take. The journal is a ConfigMap of at most 1 MiB, and holds 61 runs.
 const LIST_BYTES: usize = 1000;
-/// The bytes that the stored form adds to each name, for its escaped quotes and its comma.
-const BYTES_AROUND_NAME: usize = 5;
+/// The bytes that the stored form adds to each name, for its quotes and its comma.
+const BYTES_AROUND_NAME: usize = 3;
 
 /// The audit record of one run. It holds names, and never the value of a setting or a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +79,6 @@ mod tests {
     fn names_that_do_not_fit_are_only_counted() {
         let too_long = "a".repeat(LIST_BYTES);
         let list: NameList = (0..500).map(|number| format!("user-{number:010}")).chain([too_long]).collect();
-        assert_eq!((list.names.len(), list.omitted), (50, 451));
+        assert_eq!((list.names.len(), list.omitted), (55, 446));
     }
 }

@@ -8,7 +8,7 @@ use std::mem;
 
 use super::{
     Pvc, Served,
-    journal::{AuthRecord, DormantCluster, Journal},
+    journal::{AccountRecord, AuthRecord, DormantCluster, Journal},
 };
 use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
 
@@ -84,16 +84,31 @@ impl Journal {
 
     /// Drops everything recorded about clusters, as if the stack had never been bootstrapped.
     pub(crate) fn without_cluster_records(self) -> Journal {
-        let Journal { run, history, version, place, inventory, guard, expect_required_since, .. } = self;
+        let settings =
+            Journal { version: self.version.clone(), place: self.place.clone(), ..Journal::default() };
         Journal {
-            run,
-            history,
-            version,
-            place,
-            inventory,
-            guard,
-            expect_required_since,
-            ..Journal::default()
+            auth: AuthRecord::default(),
+            accounts: AccountRecord::default(),
+            ..self.with_cluster_records_of(settings)
+        }
+    }
+
+    /// Replaces what is recorded about clusters and their data directories with the records of `other`. Keeps
+    /// everything else, which is about the stack.
+    pub(crate) fn with_cluster_records_of(self, other: Journal) -> Journal {
+        Journal {
+            bootstrap: other.bootstrap,
+            cluster_id: other.cluster_id,
+            version: other.version,
+            from_version: other.from_version,
+            place: other.place,
+            members: other.members,
+            data_dir: other.data_dir,
+            before: other.before,
+            left: other.left,
+            dormant_clusters: other.dormant_clusters,
+            moving: other.moving,
+            ..self
         }
     }
 

@@ -103,6 +103,9 @@ pub enum ClusterView {
 /// The HTTP path at which the guard serves its obstacles as JSON.
 pub(crate) const OBSTACLES_PATH: &str = "/obstacles";
 
+/// The HTTP path at which the guard serves the newest journal format that it understands.
+pub(crate) const JOURNAL_FORMAT_PATH: &str = "/journal-format";
+
 /// A problem that blocks the guard. The guard has to report such problems itself, because it has different permissions
 /// from the user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

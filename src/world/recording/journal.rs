@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::{
     value::{
@@ -16,8 +17,9 @@ use crate::{
         guard::GuardRecord,
         journal::{
             AccountRecord, AuthRecord, BootstrapRecord, Ending, RecordedMember, RestoreSource, Restored,
-            RunRecord, Snapshot,
+            RunRecord, Snapshot, UnknownFields, earlier,
         },
+        template_record::TemplateRecord,
     },
 };
 
@@ -57,6 +59,10 @@ pub struct Past {
     moving: Option<Moving>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     expect_required_since: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "TemplateRecord::is_empty")]
+    template_change: TemplateRecord,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    needs_migration: bool,
 }
 
 /// What a recording keeps of a finished run.
@@ -93,6 +99,10 @@ impl Past {
             guard,
             moving,
             expect_required_since,
+            template_change,
+            failed_backup_test: _,
+            unknown: _,
+            needs_migration,
         } = journal.clone();
         let (finished, unfinished) = match run {
             Some(RunRecord { finished_at: Some(at), resolved_intent, snapshot, .. }) => {
@@ -112,6 +122,7 @@ impl Past {
                         stack,
                         settings_before: None,
                         audit: None,
+                        unknown: UnknownFields::new(),
                         resolved_intent,
                         ..run
                     }),
@@ -138,7 +149,15 @@ impl Past {
             guard,
             moving,
             expect_required_since,
+            template_change,
+            needs_migration,
         }
+    }
+
+    /// Migrates a journal that an earlier release has recorded. `beside` holds the recorded objects.
+    pub fn migrate(&mut self, beside: &[&Value]) -> serde_json::Result<()> {
+        *self = Past::of(&earlier::migrate(self.journal(), &Value::Null, beside)?, true);
+        Ok(())
     }
 
     /// Returns when the last run finished its plan, if it did.
@@ -148,39 +167,28 @@ impl Past {
 
     /// Rebuilds the journal from the recorded fields.
     pub fn journal(&self) -> Journal {
-        let Past { finished, unfinished, bootstrap, cluster_id, version, members, inventory, auth, .. } =
-            self.clone();
-        let Past {
-            from_version,
-            place,
-            data_dir,
-            before,
-            left,
-            dormant_clusters,
-            guard,
-            moving,
-            expect_required_since,
-            ..
-        } = self.clone();
+        let past = self.clone();
         Journal {
-            run: unfinished.or_else(|| finished.map(rebuild_finished_run)),
-            history: Vec::new(),
-            bootstrap,
-            cluster_id,
-            version,
-            from_version,
-            place,
-            members,
-            inventory,
-            auth,
-            accounts: self.accounts.clone(),
-            data_dir,
-            before,
-            left,
-            dormant_clusters,
-            guard,
-            moving,
-            expect_required_since,
+            run: past.unfinished.or_else(|| past.finished.map(rebuild_finished_run)),
+            bootstrap: past.bootstrap,
+            cluster_id: past.cluster_id,
+            version: past.version,
+            from_version: past.from_version,
+            place: past.place,
+            members: past.members,
+            inventory: past.inventory,
+            auth: past.auth,
+            accounts: past.accounts,
+            data_dir: past.data_dir,
+            before: past.before,
+            left: past.left,
+            dormant_clusters: past.dormant_clusters,
+            guard: past.guard,
+            moving: past.moving,
+            expect_required_since: past.expect_required_since,
+            template_change: past.template_change,
+            needs_migration: past.needs_migration,
+            ..Journal::default()
         }
     }
 }

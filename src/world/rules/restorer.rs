@@ -30,8 +30,8 @@ mod next;
 pub(crate) use next::{Next, Task, ToSend};
 
 /// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
-/// This text is stored with a failed backup test and matched later, so it must not be reworded.
-pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release";
+const OLDER_IMAGE: &str = "`backup.image` is from an earlier release, which cannot do this. Update `backup.image` \
+    to an image of this release, with a new tag, and apply";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,8 +44,6 @@ pub enum Progress {
     Moves,
     /// The pod cannot transfer the snapshot by itself, for this reason.
     NeedsHelp(String),
-    /// The pod runs an older release of this tool, which has rejected the arguments that we pass.
-    OlderImage,
     /// The pod has verified the snapshot, and waits for the members to stop.
     Holds,
     /// The pod has the whole snapshot, and restores it or serves the restored copy.
@@ -235,7 +233,7 @@ fn tool_launch_error(container: &Value) -> Option<Progress> {
     }
     // An older image prints its usage when it gets an argument that it does not know.
     let is_older = termination_message(container).is_some_and(|message| message.contains("Usage:"));
-    container_start_error(container).map(Progress::NeedsHelp).or(is_older.then_some(Progress::OlderImage))
+    container_start_error(container).or(is_older.then(|| OLDER_IMAGE.to_owned())).map(Progress::NeedsHelp)
 }
 
 /// Why the kubelet cannot start a container, such as an image that cannot be pulled; `None` if it reports no error.

@@ -8,10 +8,11 @@ use etcdctl_stack::{
         key::Key,
         key_restore::{Fate, KeyChanges, NotCompared},
     },
-    world::{observed::Journal, recording::Recording},
+    world::observed::Journal,
 };
 use serde_json::{Value, json};
 
+use crate::harness::records::read_earlier_recording;
 use crate::harness::{
     faults::losing,
     records::{run, saved},
@@ -120,5 +121,5 @@ fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
         serde_json::from_str::<Value>(text).unwrap()["content"]
     );
     let text = include_str!("../../fixtures/recordings/1.6.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.11\""));
+    read_earlier_recording(text);
 }

@@ -65,7 +65,10 @@ fn restore_progress_is_derived_from_the_pod_status() {
         (first(exited("fetch", DAMAGED, "error: damaged")), Progress::Failed("damaged".to_owned())),
         (
             first(exited("save", 1, "error: unexpected argument\n Usage: scheduled save")),
-            Progress::OlderImage,
+            needs_help(
+                "`backup.image` is from an earlier release, which cannot do this. Update `backup.image` to an \
+                 image of this release, with a new tag, and apply",
+            ),
         ),
         (
             first(json!([{ "name": "fetch", "image": "tool", "state": pulls }])),

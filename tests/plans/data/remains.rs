@@ -159,7 +159,6 @@ fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
     let journal: Journal = serde_json::from_str(include_str!("../../fixtures/journals/1.1.json")).unwrap();
     let recording = Recording::read(include_str!("../../fixtures/recordings/1.2.json")).unwrap();
     let Lookup::Found(recorded) = recording.observed().live.journal else { panic!("it has a journal") };
-    assert_eq!(journal.format(), "1.1");
     for resolved_intent in [journal, recorded].map(|journal| journal.run.unwrap().resolved_intent) {
         assert_eq!(resolved_intent.read.into_values().collect::<Vec<_>>(), [None, Some(39), None]);
         assert_eq!(resolved_intent.reissue, [Side::Peer].into());
@@ -170,8 +169,6 @@ fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
             .text()
             .contains("read_volumes")
     );
-    // Older tools can share the stack at all other times.
-    assert_eq!(World::bootstrapped().journal().format(), "1.0");
 }
 
 #[test]

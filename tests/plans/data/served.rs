@@ -13,6 +13,7 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
+use crate::harness::records::read_earlier_recording;
 use crate::harness::{
     allowances::back_every_warning,
     warnings::WarningTexts,
@@ -51,7 +52,7 @@ fn warns(plan: &Plan, parts: &[&str]) {
 
 #[test]
 fn oldest_recording_format_with_a_pvc_folders_annotation_is_read_without_loss() {
-    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.8\"", "\"1.11\""));
+    read_earlier_recording(RECORDING);
 }
 
 #[test]

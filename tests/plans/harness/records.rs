@@ -1,11 +1,26 @@
-//! Sample runs and snapshots to put in a `Journal` or an `Intent`.
+//! Sample runs and snapshots to put in a `Journal` or an `Intent`, and a check of stored recordings.
 
 use etcdctl_stack::{
     plan::Restore,
-    world::observed::journal::{ResolvedIntent, RunRecord, Snapshot},
+    world::{
+        observed::journal::{ResolvedIntent, RunRecord, Snapshot},
+        recording::{FORMAT_VERSION, Recording},
+    },
 };
+use serde_json::{Value, json};
 
 use crate::harness::worlds::{NOW, days};
+
+/// Reads a recording whose journal had an earlier format, and fails unless it is written back whole.
+#[track_caller]
+pub fn read_earlier_recording(text: &str) -> Recording {
+    let recording = Recording::read(text).unwrap();
+    let mut expected: Value = serde_json::from_str(text).unwrap();
+    expected["format_version"] = json!(FORMAT_VERSION);
+    expected["journal"]["needs_migration"] = json!(true);
+    assert_eq!(serde_json::from_str::<Value>(&recording.text()).unwrap(), expected);
+    recording
+}
 
 pub fn run(resolved_intent: ResolvedIntent, snapshot: Option<Snapshot>) -> RunRecord {
     RunRecord {

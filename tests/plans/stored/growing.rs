@@ -6,17 +6,18 @@ use std::assert_matches;
 use etcdctl_stack::{
     output::plan_file::PlanFile,
     plan::{Action, Wait},
-    world::{observed::ExpansionCause, recording::Recording},
+    world::observed::ExpansionCause,
 };
 use serde_json::{Value, json};
+
+use crate::harness::records::read_earlier_recording;
 
 const RECORDING: &str = include_str!("../../fixtures/recordings/1.11.json");
 const SAVED: &str = include_str!("../../fixtures/saved/1.12.json");
 
 #[test]
 fn recording_keeps_why_each_expansion_has_failed() {
-    let recording = Recording::read(RECORDING).unwrap();
-    assert_eq!(recording.text(), RECORDING);
+    let recording = read_earlier_recording(RECORDING);
     let live = recording.observed().live;
     let pvcs = live.pvcs.found().unwrap().iter();
     let causes: Vec<_> = pvcs.map(|pvc| Some(pvc.expansion_failure.as_ref()?.cause)).collect();

@@ -1,14 +1,14 @@
 //! The stored files of a Helm release that has set `tool.require_expect`.
 
+use crate::harness::records::read_earlier_recording;
 use etcdctl_stack::{
     engine::stack_file::StackFile,
     output::plan_file::PlanFile,
     plan::{Action, Against, Caller, Intent},
-    world::{observed::Journal, recording::Recording},
+    world::recording::Recording,
 };
 use serde_json::{Value, json};
 
-const JOURNAL: &str = include_str!("../../fixtures/journals/1.7.json");
 const RECORDING: &str = include_str!("../../fixtures/recordings/1.9.json");
 /// A plan that turns the requirement off.
 const SAVED: &str = include_str!("../../fixtures/saved/1.10.json");
@@ -18,16 +18,8 @@ fn parse(text: &str) -> Value {
 }
 
 #[test]
-fn journal_needs_format_1_7_only_while_a_reviewed_plan_is_required() {
-    let journal: Journal = serde_json::from_str(JOURNAL).unwrap();
-    assert_eq!(json!(journal), parse(JOURNAL));
-    assert_eq!(journal.format(), "1.7");
-    assert_eq!(Journal { expect_required_since: None, ..journal }.format(), "1.0");
-}
-
-#[test]
 fn recording_and_saved_plan_with_the_requirement_are_read_without_loss() {
-    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.9\"", "\"1.11\""));
+    read_earlier_recording(RECORDING);
     assert_eq!(json!(PlanFile::read(SAVED).unwrap())["content"], parse(SAVED)["content"]);
 }
 

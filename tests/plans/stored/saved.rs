@@ -12,6 +12,7 @@ use etcdctl_stack::{
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
+use crate::harness::records::read_earlier_recording;
 use crate::{
     drafts::finished,
     harness::worlds::{NOW, World, stack},
@@ -236,7 +237,7 @@ fn saved_plan_in_format_1_9_is_read_without_loss() {
 
 #[test]
 fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
-    use etcdctl_stack::world::{observed::Journal, recording::Recording};
+    use etcdctl_stack::world::observed::Journal;
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();
     let text = include_str!("../../fixtures/saved/1.8.json");
     assert_eq!(json!(PlanFile::read(text).unwrap())["content"], stored(text)["content"]);
@@ -245,15 +246,5 @@ fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
     assert_eq!(json!(journal), stored(text));
     assert!(journal.moving.unwrap().copied.unwrap().position.is_fenced);
     let text = include_str!("../../fixtures/recordings/1.7.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.11\""));
-}
-
-#[test]
-fn journal_needs_format_1_6_only_if_it_records_a_compressed_snapshot() {
-    use etcdctl_stack::world::observed::Journal;
-    let text = std::fs::read_to_string("tests/fixtures/journals/1.6.json").unwrap();
-    let journal: Journal = serde_json::from_str(&text).unwrap();
-    assert_eq!(json!(journal), serde_json::from_str::<Value>(&text).unwrap());
-    assert_eq!(journal.format(), "1.6");
-    assert!(serde_json::from_str::<Journal>(&text.replace(".zst", "")).unwrap().format() < "1.6");
+    read_earlier_recording(text);
 }

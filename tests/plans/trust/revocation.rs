@@ -36,7 +36,7 @@ fn unrecorded(more: &str) -> World {
     }
     let mut last = run(ResolvedIntent::default(), None);
     last.stack = stack_file(&text);
-    last.finish(NOW);
+    last.finished_at = Some(NOW);
     world.journal().run = Some(last);
     world
 }
@@ -215,14 +215,6 @@ fn missing_or_malformed_list_is_reported_and_rebuilt_without_a_quorum() {
         attention.iter().any(|line| line.text().contains("no member's pod can start without it")),
         "{attention:?}"
     );
-}
-
-#[test]
-fn journal_of_a_stack_with_a_list_is_refused_by_earlier_releases() {
-    let mut world = wanting(recorded(""), WEB);
-    assert_eq!(world.journal().format(), "1.0");
-    world.journal().inventory = world.plan().inventory.clone();
-    assert_eq!(world.journal().format(), "1.8");
 }
 
 #[test]

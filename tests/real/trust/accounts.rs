@@ -59,10 +59,4 @@ fn user_added_by_hand_is_drift_until_an_apply_has_named_it(place: &Place) {
     println!("{}{}", applied.stdout, applied.stderr);
     says(&applied, &["`extra`"]);
     place.tool("plan", &["--drift"]).expect(0);
-
-    // This is what an earlier release leaves when it writes the journal.
-    let without_record = r#"[{"op":"remove","path":"/data/accounts.v1"}]"#;
-    let journal = format!("{}-journal", place.name);
-    place.kubectl(&["patch", "configmap", &journal, "--type=json", "-p", without_record]).expect(0);
-    place.tool("plan", &["--drift"]).expect(0);
 }

@@ -203,7 +203,7 @@ async fn explain_failure(
             .extend(helm::describe_digest_mismatch(expected, &loaded.text, &plan, live).map(Message::from));
     }
     if plan.is_empty()
-        && let Some(failed) = &live.failed_backup_test
+        && let Some(failed) = live.failed_backup_test()
     {
         reasons.push(backup_test::describe(&desired.names, failed).with_target(&commands.target));
     }

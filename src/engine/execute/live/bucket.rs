@@ -13,21 +13,20 @@ use crate::{
     },
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
-    engine::execute::{Failure, StopSignal, World as _},
+    engine::execute::{Failure, StopSignal, World as _, update_journal},
     plan::backup_test::{
         UNFINISHED, Verdict, describe, describe_unready_streamer, describe_untested, egress_hint,
-        older_image_failure,
     },
     value::{
-        message::message, object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY,
-        streamer::is_rolled_out, transfer::Update,
+        object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY, streamer::is_rolled_out,
+        transfer::Update,
     },
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
             backup_choice::BackupAssessment,
             pvcs::disk_waits::describe_start_wait,
-            restorer::{OLDER_IMAGE, Progress, progress},
+            restorer::{Progress, progress},
         },
     },
 };
@@ -44,8 +43,6 @@ enum Setback {
     NotStarted(String),
     /// The test was cut short after its pod had started.
     Unfinished,
-    /// The pod's image is too old for the task.
-    OlderImage,
     Failed(Failure),
 }
 
@@ -104,7 +101,6 @@ impl LiveWorld {
                     Ok(()) => Ok(()),
                     Err(Setback::NotStarted(why)) => Err(refused(why)),
                     Err(Setback::Unfinished) => Err(refused(UNFINISHED)),
-                    Err(Setback::OlderImage) => Err(refused(OLDER_IMAGE)),
                     Err(Setback::Failed(failure)) => Err(failure),
                 }
             }
@@ -144,8 +140,7 @@ impl LiveWorld {
 
     /// Tests the backup for at most six minutes, or until `stop`, and records the result for `status`.
     ///
-    /// The test is inconclusive if its pod never starts, or if `backup.image` is too old to run it. `say_waiting` is
-    /// told what the test is waiting for.
+    /// The test is inconclusive if its pod never starts. `say_waiting` is told what the test is waiting for.
     pub(crate) async fn test_backup(
         &self,
         stop: &StopSignal,
@@ -184,21 +179,9 @@ impl LiveWorld {
             Err(Setback::NotStarted(why)) => {
                 return Verdict::Inconclusive(describe_untested(desired, &why));
             }
-            Err(Setback::OlderImage) => {
-                let why = older_image_failure(desired);
-                if why.is_none() {
-                    drop(self.writer.record_backup_test(&self.names, None).await);
-                    return Verdict::Inconclusive(message!(
-                        "the backup was not fully tested, because {OLDER_IMAGE}: push this build's image \
-                         with a new tag, set `backup.image` to it, and apply",
-                        OLDER_IMAGE
-                    ));
-                }
-                why
-            }
         };
         let failed = why.map(|why| FailedTest { at: self.now(), why });
-        drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
+        drop(update_journal(self, |journal| journal.failed_backup_test.clone_from(&failed)).await);
         failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&self.names, &failed)))
     }
 
@@ -247,16 +230,7 @@ impl LiveWorld {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return Ok(self.while_renewing_lock(listed).await?);
         };
-        if let Err(setback) = self.run_test_pod(&pod).await {
-            // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
-            // finish before a NetworkPolicy applies to the pod.
-            if matches!(setback, Setback::OlderImage)
-                && older_image_failure(self.helper_pod_runner()?.desired).is_none()
-            {
-                self.run_test_pod(&without_argument(&pod, "--delay=")).await?;
-            }
-            return Err(setback);
-        }
+        self.run_test_pod(&pod).await?;
         let end = end.min(Instant::now() + TEST_TIMEOUT);
         if stack.hibernate {
             return Ok(());
@@ -300,7 +274,6 @@ impl LiveWorld {
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.delete_pod_then_run(&pod.key, async {}).await?;
         match done {
-            Err(backup::Error::OlderImage) => Err(Setback::OlderImage),
             Err(
                 backup::Error::Bad(why)
                 | backup::Error::NeedsHelp(why)

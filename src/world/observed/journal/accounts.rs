@@ -1,14 +1,44 @@
-//! What runs remember about the etcd users and roles that the stack file does not list.
+//! What runs remember about etcd's users and roles.
 //!
-//! Unlike [`AuthRecord`](super::AuthRecord), this record belongs to the stack rather than to one cluster, because it is
-//! compared with the data that a restore brings in.
+//! An [`AuthRecord`] belongs to one cluster. The [`AccountRecord`] belongs to the stack, because it is compared with
+//! the data that a restore brings in.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::Journal;
-use crate::value::access::ROOT;
+use crate::value::access::{ROOT, SecretVersion};
+
+/// The etcd users and roles that runs have created, and whether they enabled auth.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AuthRecord {
+    /// Whether a run set out to enable auth, and no run has disabled it since.
+    pub enabled: bool,
+    /// The role names.
+    pub roles: BTreeSet<String>,
+    /// The users, each with the version of the Secret that its password was read from. A different version is
+    /// treated as a changed password.
+    pub users: BTreeMap<String, Option<SecretVersion>>,
+    /// The users that had a password when they were deleted or recreated. A snapshot may still contain that
+    /// password.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub had_password: BTreeSet<String>,
+}
+
+impl AuthRecord {
+    /// Whether there is nothing to record.
+    pub fn is_empty(&self) -> bool {
+        *self == AuthRecord::default()
+    }
+
+    /// Whether runs currently manage no users, roles or auth setting. Unlike `is_empty`, this ignores
+    /// `had_password`.
+    pub fn is_nothing(&self) -> bool {
+        !self.enabled && self.roles.is_empty() && self.users.is_empty()
+    }
+}
 
 /// An etcd role or user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -54,9 +84,7 @@ impl Journal {
         if self.accounts.deleted.contains(&Account::User(ROOT.to_owned())) {
             return BTreeSet::new();
         }
-        // Earlier releases drop `accounts`, but they record the deleted users that had a password.
-        let with_password = self.auth.had_password.iter().filter(|name| !self.auth.users.contains_key(*name));
-        with_password.cloned().map(Account::User).chain(self.accounts.deleted.iter().cloned()).collect()
+        self.accounts.deleted.clone()
     }
 
     /// Whether runs have enabled auth, or have users or roles to look after.

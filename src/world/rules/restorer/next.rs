@@ -3,7 +3,7 @@
 //! The decision depends on the pod's progress and its task. For example, `Done` means success for a pod that stores
 //! a snapshot. For a pod that serves restored data it means failure, because etcd should still be running.
 
-use super::{OLDER_IMAGE, Progress, proves_no_database};
+use super::{Progress, proves_no_database};
 
 /// The job that a snapshot pod performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +61,6 @@ impl Task {
         match (progress, self) {
             (Progress::Evicted(how), _) => Next::Evicted(how),
             (Progress::NeedsHelp(reason), _) => Next::DoWithout(reason),
-            (Progress::OlderImage, _) => Next::DoWithout(OLDER_IMAGE.to_owned()),
             (Progress::Waits(reason), _) => Next::AwaitStart(reason),
             (Progress::Moves, Task::Ask) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
@@ -106,7 +105,6 @@ mod tests {
         for (task, progress, to_send, next) in [
             (Task::Store, Progress::Receives, ToSend::Snapshot, Next::Send),
             (Task::Store, Progress::Receives, ToSend::Nothing, Next::Wait),
-            (Task::Store, Progress::OlderImage, ToSend::Snapshot, Next::DoWithout(OLDER_IMAGE.to_owned())),
             (Task::Store, Progress::Done, ToSend::Nothing, Next::Finish),
             (Task::Save { is_proven: true }, Progress::Restores, ToSend::Nothing, Next::Wait),
             (Task::Prove, Progress::Restores, ToSend::Nothing, Next::Finish),

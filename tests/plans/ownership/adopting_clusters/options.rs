@@ -103,7 +103,6 @@ fn journal_remembers_the_wal_directory_after_the_config_map_is_deleted() {
     let mut world = World::applied(INHERITED);
     *world.journal() =
         serde_json::from_str(include_str!("../../../fixtures/journals/1.2.json")).expect("a journal");
-    assert_eq!(world.journal().format(), "1.2");
     world.delete(&world.desired.names.bootstrap());
     assert!(refusal(&world).contains("set `inherited.wal_dir` back to \"log\""));
 }

@@ -55,7 +55,7 @@ fn journal(place: &Place) -> Value {
 }
 
 fn is_required(place: &Place) -> bool {
-    journal(place)["format_version"] == "1.7"
+    journal(place)["journal"].as_str().expect("text").contains("\"expect_required_since\"")
 }
 
 fn etcd_state(place: &Place) -> Value {
@@ -179,7 +179,7 @@ fn soak_rollback_to_an_earlier_chart_and_image_changes_nothing() {
     review_and_upgrade(&place, &required);
     assert!(is_required(&place));
     assert_refused(&place, "rollback shop 1");
-    says(&hook_log(&place), &["has format 1.7"]);
+    says(&hook_log(&place), &["has format 2.0"]);
 
     // The manual gives this fix for a pending rollback.
     place.kubectl(&["delete", "secret", "-l", "owner=helm,name=shop,status=pending-rollback"]).expect(0);

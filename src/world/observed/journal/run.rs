@@ -1,0 +1,156 @@
+//! What the journal records about the current run, and about past runs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{ResolvedIntent, UnknownFields};
+use crate::{
+    value::{member::Id, repair::Proofs, safeguard::SafeguardSettings},
+    world::observed::audit::Audit,
+};
+
+/// One run of `apply`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunRecord {
+    /// The digest that was approved.
+    pub digest: String,
+    /// The content hash of each approved action, in order.
+    pub actions: Vec<String>,
+    /// The members whose removal was approved.
+    #[serde(default)]
+    pub removed: BTreeSet<Id>,
+    /// The hashes of the foreign fields that the plan showed, and of the fields that it showed admission control
+    /// changing.
+    #[serde(rename = "not_ours", default)]
+    pub fields_set_by_others: BTreeSet<String>,
+    /// The user, host and process that started the run.
+    pub who: String,
+    /// The tool's version.
+    pub tool_version: String,
+    /// When the run started.
+    pub started_at: Timestamp,
+    /// When the run finished its plan. `None` if it has not.
+    pub finished_at: Option<Timestamp>,
+    /// If the preceding runs did not finish, the time at which the first of those runs started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earliest_start: Option<Timestamp>,
+    /// The one-time operations that were requested.
+    #[serde(rename = "intended", default)]
+    pub resolved_intent: ResolvedIntent,
+    /// The plan's change counts, as text.
+    #[serde(default)]
+    pub summary: String,
+    /// Who made the run and what it changes. `None` if it changes nothing, or if an earlier release made it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audit: Option<Audit>,
+    /// The number of total and completed steps.
+    #[serde(default)]
+    pub steps: StepCount,
+    /// The snapshot that the run saved.
+    #[serde(default)]
+    pub snapshot: Option<Snapshot>,
+    /// The text of the applied stack file, which is the baseline for drift detection.
+    #[serde(default)]
+    pub stack: String,
+    /// The settings of the last `apply` that succeeded, while they differ from those in `stack`. `None` if they are the
+    /// same or unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings_before: Option<SafeguardSettings>,
+    /// The fields that a newer version has added.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+impl RunRecord {
+    /// Returns an empty run with this start time.
+    pub fn started(started_at: Timestamp) -> Self {
+        RunRecord {
+            digest: String::new(),
+            actions: Vec::new(),
+            removed: BTreeSet::new(),
+            fields_set_by_others: BTreeSet::new(),
+            who: String::new(),
+            tool_version: String::new(),
+            started_at,
+            finished_at: None,
+            earliest_start: None,
+            resolved_intent: ResolvedIntent::default(),
+            summary: String::new(),
+            audit: None,
+            steps: StepCount::default(),
+            snapshot: None,
+            stack: String::new(),
+            settings_before: None,
+            unknown: UnknownFields::new(),
+        }
+    }
+
+    /// Whether the guard started this run.
+    pub fn is_repair(&self) -> bool {
+        !self.resolved_intent.repairs.is_empty()
+    }
+
+    /// Returns when the current change began. That is this run's start time, unless the preceding runs did not finish.
+    /// In that case it is the start time of the first of those runs.
+    pub fn changing_since(&self) -> Timestamp {
+        self.earliest_start.unwrap_or(self.started_at)
+    }
+}
+
+/// The progress of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct StepCount {
+    /// All steps.
+    pub all: usize,
+    /// Steps that are done.
+    pub done: usize,
+}
+
+/// A snapshot that a run saved and checked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Snapshot {
+    /// A file path on the machine that saved the snapshot, or a bucket or PVC URL.
+    pub path: String,
+    /// A lower bound on the snapshot's revision.
+    pub revision: i64,
+    /// The SHA-256 of the snapshot's database, used to identify the file later.
+    #[serde(default)]
+    pub sha256: String,
+    /// When the snapshot was saved.
+    pub saved_at: Timestamp,
+}
+
+/// A run that has finished, or that another run has replaced.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PastRun {
+    /// The digest that was approved.
+    pub digest: String,
+    /// Who started the run.
+    pub who: String,
+    /// The tool's version.
+    pub tool_version: String,
+    /// When the run started.
+    pub started_at: Timestamp,
+    /// When the run finished its plan. `None` if it was interrupted.
+    pub finished_at: Option<Timestamp>,
+    /// The plan's change counts, as text.
+    pub summary: String,
+    /// See [`RunRecord::audit`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audit: Option<Audit>,
+    /// The number of total and completed steps.
+    pub steps: StepCount,
+    /// The snapshot that the run saved.
+    pub snapshot: Option<Snapshot>,
+    /// What the guard repaired, and why. Empty if a user started the run.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub repairs: Proofs,
+    /// The fields that a newer version has added.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
