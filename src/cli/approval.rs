@@ -176,8 +176,7 @@ impl Approving<'_> {
 
     /// Returns the allowances given as flags, plus those that the user could still grant at a prompt.
     pub fn possible_allowances(&self) -> Allowances {
-        let given = self.arguments.intents.allowances();
-        if self.will_prompt() { consent::with_promptable_allowances(&given) } else { given }
+        Allowances { is_prompted: self.will_prompt(), ..self.arguments.intents.allowances() }
     }
 
     /// Returns the digest, or digest prefix, that the plan must match. Fails if a saved plan has no digest or
@@ -216,7 +215,7 @@ impl Approving<'_> {
             consent::require_allowances(&allowances, plan, output)?;
             return Ok(allowances);
         }
-        let to_be_asked = consent::with_promptable_allowances(&allowances);
+        let to_be_asked = self.possible_allowances();
         consent::require_allowances(&to_be_asked, plan, output)?;
         consent::confirm_plan(&allowances, plan, output)?;
         Ok(to_be_asked)

@@ -9,7 +9,7 @@
 
 use jiff::Timestamp;
 
-use super::{Allowances, Draft, make::draft, served};
+use super::{Draft, make::draft, served};
 use crate::{
     desired::Desired,
     stack::helm::Release,
@@ -102,10 +102,10 @@ fn add_allowances(command: &mut Command, Found { desired, observed, now }: Found
     if !plan.is_applicable() {
         return;
     }
-    let missing = Allowances::default().missing(&plan);
+    let grants = plan.grants();
     let lost_writes = served::describe_discarded_writes(&plan, desired, &observed.live);
     if command.is_bare() && lost_writes.is_some() {
         return;
     }
-    *command = command.clone().with_allowances(missing.flags(), lost_writes);
+    *command = command.clone().with_allowances(grants.flags(), lost_writes);
 }

@@ -286,7 +286,7 @@ fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) 
     }
     let has_other_version = !desired.later_versions.is_empty()
         || versions.iter().any(|version| *version != desired.stack.version);
-    !plan.needs().data_loss.is_empty() || (has_other_version && plan.resolved_intent.end.is_none())
+    !plan.grants().deleted_pvcs().is_empty() || (has_other_version && plan.resolved_intent.end.is_none())
 }
 
 /// Returns true if the plan resumes a run that has already stopped the members. Blocking such a plan would only prolong

@@ -1,13 +1,15 @@
 //! Approval tokens, instructions, blockers and warnings for stacks that a Helm release manages.
 
+use std::collections::BTreeSet;
+
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
 use crate::{
     desired::Desired,
     plan::{
-        Action, Approval, Blocked, Code, Command, Digest, Draft, Intent, Plan, Warning, WarningCode,
-        failed_start::read_record, missing_keys, needed, rollback, served, vanished,
+        Action, Approval, Blocked, Code, Command, Digest, Draft, Flag, Intent, Plan, Warning, WarningCode,
+        failed_start::read_record, missing_keys, model::grant::Binding, rollback, served, vanished,
     },
     stack::{
         Stack,
@@ -88,44 +90,58 @@ pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?.stack)
 }
 
-/// Returns the allowances that a plan needs and that a token can grant, or `None` if it needs none of them. The only
-/// rollback among them is an empty cluster in place of a lost one.
+/// Returns the flags that a plan needs and that a token can give, or `None` if it needs none of them.
 ///
-/// The `once` field holds the token that grants these allowances. The token is derived from the stack and from the UIDs
-/// of everything that the plan deletes or stops. It therefore cannot approve a different change, or the same change
-/// twice.
+/// The `once` field holds the token. It is derived from the stack, and from what each grant is bound to. It therefore
+/// cannot approve a different change, or the same change twice.
 pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Option<Allow> {
-    let needs = needed(plan);
-    let data_loss = needs.data_loss_pvcs();
-    let downtime = !needs.downtime.is_empty();
-    let empty_cluster = plan.replaces_lost_cluster();
-    let kinds = [
-        ("data-loss-", !data_loss.is_empty()),
-        ("delete-", !needs.delete.is_empty()),
-        ("downtime-", downtime),
-        ("empty-", empty_cluster),
-    ];
-    let kinds: String = kinds.into_iter().filter(|(_, is_needed)| *is_needed).map(|(kind, _)| kind).collect();
-    let pvcs = live.pvcs.found().into_iter().flatten().filter(|pvc| data_loss.contains(&pvc.name));
-    let pods = live.pods.found().into_iter().flatten().filter(|pod| needs.downtime.contains(&pod.name));
-    let objects = live.objects.iter().filter(|(key, _)| needs.delete.contains(&Named::from(*key)));
-    let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
-    uids.extend(pvcs.map(|pvc| pvc.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
-    let versions = if needs.safeguards().is_empty() { Vec::new() } else { safeguarded_object_versions(live) };
-    uids.extend(versions.iter().map(String::as_str));
-    // Enabling auth restarts every member, so a token that once switched auth cannot switch it again.
-    if needs.safeguards().iter().any(|safeguard| [Safeguard::Auth, Safeguard::AuthUsers].contains(safeguard))
-    {
-        uids.extend(live.pods.found().into_iter().flatten().map(|pod| pod.uid.as_str()));
+    let mut allow = Allow::default();
+    let mut kinds = Vec::new();
+    let mut identities = BTreeSet::new();
+    for grant in plan.grants().0 {
+        let Some(binding) = grant.binding() else { continue };
+        identities.insert(identify(&binding, stack, live).to_string());
+        kinds.push(match grant.flag() {
+            Flag::DataLoss(pvc) => {
+                allow.data_loss.push(pvc);
+                "data-loss"
+            }
+            Flag::Delete(object) => {
+                allow.delete.push(object.to_string());
+                "delete"
+            }
+            Flag::Downtime => {
+                allow.downtime = true;
+                "downtime"
+            }
+            Flag::Rollback => {
+                allow.empty_cluster = true;
+                "empty"
+            }
+        });
     }
-    uids.sort_unstable();
-    let mut bound_to = vec![json!(stack), json!(plan.needs()), json!(uids)];
-    if empty_cluster {
-        bound_to.push(identify_loss(stack, live));
+    kinds.dedup();
+    let hash = sha256(&json!([stack, plan.needs(), identities]));
+    allow.once = format!("{}-{}", kinds.join("-"), &hash[..12]);
+    (!kinds.is_empty()).then_some(allow)
+}
+
+/// Returns the live state that a token is bound to.
+fn identify(binding: &Binding<'_>, stack: &Stack, live: &Live) -> Value {
+    match *binding {
+        Binding::Pvc(name) => json!(live.pvc(name).map(|pvc| &pvc.uid)),
+        Binding::Pod(name) => json!(live.pod(name).map(|pod| &pod.uid)),
+        Binding::Object(named) => {
+            let objects = live.objects.iter().filter(|(key, _)| Named::from(*key) == *named);
+            objects.filter_map(|(_, object)| object.found()?.uid()).collect()
+        }
+        Binding::Settings => json!(safeguarded_object_versions(live)),
+        Binding::SettingsAndPods => {
+            let pods = live.pods.found().into_iter().flatten().map(|pod| pod.uid.clone());
+            pods.chain(safeguarded_object_versions(live)).collect()
+        }
+        Binding::Loss => identify_loss(stack, live),
     }
-    let once = format!("{kinds}{}", &sha256(&json!(bound_to))[..12]);
-    let delete = needs.delete.iter().map(ToString::to_string).collect();
-    (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once, empty_cluster })
 }
 
 /// Identifies one loss of a cluster by the namespace's UID and the newest backup. A later loss differs in at least one

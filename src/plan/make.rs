@@ -110,7 +110,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     encryption::check_removal(plan, desired, &observed.live, intent);
     encryption::check_private_keys(plan, desired, &observed.live, intent);
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
-    if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
+    if intent.skip_snapshot && !plan.grants().deleted_pvcs().is_empty() {
         plan.warnings.push(
             WarningCode::SnapshotSkipped
                 .warning("data will be deleted without a snapshot, because of `--skip-snapshot`"),

@@ -10,6 +10,7 @@ pub mod context;
 pub mod defaults;
 pub mod facts;
 pub mod finished;
+pub mod grant;
 pub mod help;
 pub mod intent;
 pub mod known_after_apply;

@@ -25,7 +25,6 @@ use super::{
     Blocked, Code, Help, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
     model::{context::PlanContext, facts::foreign_data_dir_field_owners},
-    needed,
     ownership::restored,
     plan,
 };
@@ -455,7 +454,7 @@ impl PlannedAdvice {
             );
             return Help { advice, ..why }.into();
         }
-        let flags = [intent.flags(), needed(&plan).flags()].concat();
+        let flags = [intent.flags(), plan.grants().flags()].concat();
         let others = caveats::other_deletions_caveat(&intent, &plan);
         let new_ca_caveat = caveats::new_ca(&intent);
         let purpose = message!(

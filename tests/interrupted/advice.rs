@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Intent, LastResort, Remedy, Restore, needed},
+    plan::{Intent, LastResort, Remedy, Restore},
     report::{
         Outcome, Report, reasons,
         status::{self, State},
@@ -114,7 +114,7 @@ impl OnCall {
             }
             _ if plan.is_empty() && status.state == State::Healthy => return Ok(None),
             _ if plan.is_empty() => return Err(format!("no advice for\n{text}")),
-            _ => format!("Next: etcdctl-stack apply orders.toml {}", needed(&plan).flags().join(" ")),
+            _ => format!("Next: etcdctl-stack apply orders.toml {}", plan.grants().flags().join(" ")),
         };
         Ok(Some((advice, titles(&plan).into_iter().map(str::to_owned).collect())))
     }
@@ -285,7 +285,7 @@ impl OnCall {
                     && (line.contains("` rebuilds") || line.contains("` recovers")) =>
                 {
                     let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
-                    let allowances = needed(&self.world.plan_with(&intent(&flags)?)).flags().join(" ");
+                    let allowances = self.world.plan_with(&intent(&flags)?).grants().flags().join(" ");
                     self.apply(&flags.into_iter().chain(allowances.split_whitespace()).collect::<Vec<_>>())?;
                 }
                 _ if line.contains("`etcdctl-stack connect orders.toml -- etcdctl alarm disarm`") => {
@@ -344,7 +344,7 @@ impl OnCall {
     fn apply(&self, flags: &[&str]) -> Result<(), String> {
         let plan = self.world.plan_with(&intent(flags)?);
         let lacks = |flag: &&String| !flags.join(" ").contains(flag.as_str());
-        if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| lacks(&flag)) {
+        if !plan.is_applicable() || plan.grants().flags().iter().any(|flag| lacks(&flag)) {
             return Err(format!("it does not work when typed: {:?}", reasons(&plan)));
         }
         {

@@ -1,10 +1,10 @@
 //! Output of plans that delete data, restart members or resume an earlier run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     output::render::{self, About, Style, View},
-    plan::{Allowances, Cost, Draft, Which, action_hashes},
+    plan::{Allowances, Cost, Draft, Flag, action_hashes},
     report::{Unfinished, unfinished},
     world::observed::{
         Journal, LeaseHolder, Live, Lookup, ResolvedIntent,
@@ -23,8 +23,10 @@ use crate::{
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
 fn allowed(pvcs: &[&str], downtime: bool) -> Allowances {
-    let pvcs: BTreeSet<String> = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
-    Allowances { data_loss: Which::These(pvcs), downtime, ..Allowances::default() }
+    pvcs.iter()
+        .map(|pvc| Flag::DataLoss((*pvc).to_owned()))
+        .chain(downtime.then_some(Flag::Downtime))
+        .collect()
 }
 
 #[test]
@@ -225,7 +227,7 @@ fn granted_allowances_are_not_listed_as_needed() {
         needs(&shrink, &allowed(&["data-orders-4"], true)),
         ["Needs: --allow-data-loss data-orders-3"]
     );
-    let all = Allowances { data_loss: Which::All, ..Allowances::default() };
+    let all = allowed(&["all"], false);
     assert_eq!(needs(&shrink, &all), [""; 0]);
     assert_eq!(needs(&worlds::restart_alone(), &all), ["Needs: --allow-downtime"]);
     let other = allowed(&["data-orders-4", "data-orders-7"], false);
@@ -402,6 +404,6 @@ fn summary_counts_a_plan_with_a_missing_allowance_as_blocked() {
 1 stack: 1 blocked
 "#,
     );
-    let all = Allowances { data_loss: Which::All, ..Allowances::default() };
+    let all = allowed(&["all"], false);
     assert!(render::summary(&plans, &all, WIDE).ends_with("1 stack: 1 with deletions\n"));
 }

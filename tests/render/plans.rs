@@ -4,19 +4,14 @@ use std::{collections::BTreeSet, sync::LazyLock};
 
 use etcdctl_stack::{
     output::render::{About, Detail, Hint, Style, View},
-    plan::{Allowances, Draft, Which},
+    plan::{Allowances, Draft},
     value::{command::Target, object::Kind},
 };
 
 use crate::{NARROW, WIDE, fits, rendered, shows, worlds};
 
 static TARGET: LazyLock<Target> = LazyLock::new(|| Target::file("orders.toml"));
-pub static NOTHING: Allowances = Allowances {
-    data_loss: Which::These(BTreeSet::new()),
-    delete: Which::These(BTreeSet::new()),
-    downtime: false,
-    rollback: false,
-};
+pub static NOTHING: Allowances = Allowances { flags: BTreeSet::new(), is_prompted: false };
 pub const ABOUT: About<'_> = About { file: "orders.toml", permissions: &NOTHING, unfinished: None };
 
 /// The options of `plan` for a stack file.

@@ -1,7 +1,5 @@
 //! The flags for one-time operations and allowances.
 
-use std::collections::BTreeSet;
-
 use clap::{
     Args,
     builder::{PossibleValuesParser, TypedValueParser},
@@ -9,7 +7,7 @@ use clap::{
 
 use crate::{
     backup::restore_arg::RestoreArg,
-    plan::{Allowances, Intent, OPERATIONS, Restore, Which},
+    plan::{ALL_PVCS, Allowances, Flag, Intent, OPERATIONS, Restore},
     value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named, safeguard::Safeguard},
     world::observed::journal::Ending,
 };
@@ -212,19 +210,18 @@ impl Intents {
     pub fn allowances(&self) -> Allowances {
         let Allowed { deletion, allow_downtime, allow_rollback } = &self.allowed;
         let Deletion { allow_data_loss: pvcs, allow_delete } = deletion;
-        let data_loss = match pvcs.iter().any(|pvc| pvc == "all") {
-            true => Which::All,
-            false => Which::These(pvcs.iter().cloned().collect::<BTreeSet<String>>()),
-        };
-        let delete = Which::These(allow_delete.iter().cloned().collect());
-        Allowances { data_loss, delete, downtime: *allow_downtime, rollback: *allow_rollback }
+        let pvcs = pvcs.iter().cloned().map(Flag::DataLoss);
+        pvcs.chain(allow_delete.iter().cloned().map(Flag::Delete))
+            .chain(allow_downtime.then_some(Flag::Downtime))
+            .chain(allow_rollback.then_some(Flag::Rollback))
+            .collect()
     }
 
     /// The first flag that only makes sense for a single stack.
     pub fn single_stack_flag(&self) -> Option<String> {
         let Deletion { allow_data_loss: pvcs, allow_delete } = &self.allowed.deletion;
         let table = [
-            ("--allow-data-loss PVC", pvcs.iter().any(|pvc| pvc != "all")),
+            ("--allow-data-loss PVC", pvcs.iter().any(|pvc| pvc != ALL_PVCS)),
             ("--allow-delete", allow_delete.iter().any(|named| Safeguard::named(named).is_none())),
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
@@ -308,17 +305,15 @@ mod tests {
     }
 
     #[test]
-    fn allow_data_loss_all_overrides_named_pvcs() {
+    fn only_named_pvcs_limit_allow_data_loss_to_one_stack() {
         let typed = |pvcs: &[&str]| {
             let allow_data_loss = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
             let deletion = Deletion { allow_data_loss, ..Deletion::default() };
             let allowed = Allowed { deletion, ..Allowed::default() };
             let intents = Intents { allowed, ..Intents::default() };
-            (intents.allowances().data_loss, intents.single_stack_flag().is_some())
+            intents.single_stack_flag().is_some()
         };
-        assert_eq!(typed(&["data-a", "all"]), (Which::All, true));
-        assert_eq!(typed(&["all"]), (Which::All, false));
-        assert_eq!(typed(&[]), (Which::These(BTreeSet::new()), false));
+        assert_eq!([typed(&["data-a", "all"]), typed(&["all"]), typed(&[])], [true, false, false]);
     }
 
     #[test]

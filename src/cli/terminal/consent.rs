@@ -7,7 +7,7 @@ use crate::{
     cli::exit::Exit,
     clients::input,
     desired::{Names, ORDINALS},
-    plan::{Allowances, Consent, Needs, Plan, Which, needed},
+    plan::{Allowances, Grants, Plan},
     report::Unfinished,
     value::{
         limit,
@@ -51,8 +51,8 @@ pub fn explain_unneeded_allowance(
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
     if !pvcs.is_empty() {
         let what = format!("--allow-data-loss names {}, which the plan does not delete", pvcs.join(", "));
-        let Consent { data_loss, at_risk, .. } = needed(plan);
-        let help = match data_loss.as_slice() {
+        let at_risk = plan.grants().pvcs_at_risk();
+        let help = match plan.grants().deleted_pvcs().as_slice() {
             [] if !at_risk.is_empty() => format!("the plan risks the data of {}", at_risk.join(", ")),
             [] => "remove the flag: the plan deletes no data".to_owned(),
             pvcs => format!("the plan deletes the data of {}", pvcs.join(", ")),
@@ -61,9 +61,9 @@ pub fn explain_unneeded_allowance(
     }
     (!objects.is_empty()).then(|| {
         let what = format!("--allow-delete names {}, which the plan does not delete", join_names(&objects));
-        let help = match needed(plan).delete.as_slice() {
+        let help = match Vec::from_iter(plan.needs().delete).as_slice() {
             [] => "remove the flag: no step of this plan needs --allow-delete".to_owned(),
-            all if !needed(plan).safeguards().is_empty() => {
+            all if !plan.grants().safeguards().is_empty() => {
                 format!("the plan needs the flag for {}", join_names(all))
             }
             objects => format!("the plan deletes {}", join_names(objects)),
@@ -74,12 +74,6 @@ pub fn explain_unneeded_allowance(
 
 fn join_names(objects: &[Named]) -> String {
     objects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
-}
-
-/// Adds the allowances that the user can give at the prompt instead of with flags: data loss, deletion and
-/// rollback. Downtime still needs its flag.
-pub fn with_promptable_allowances(allowances: &Allowances) -> Allowances {
-    Allowances { data_loss: Which::All, delete: Which::All, rollback: true, ..allowances.clone() }
 }
 
 /// Fails if the plan needs an allowance that was not given, and prints the flags to add.
@@ -106,16 +100,16 @@ pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output)
 /// data loss, a deletion, a safeguard or a rollback, unless a flag already allows it.
 pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
-    let data =
-        (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
+    let pvcs = missing.deleted_pvcs();
+    let data = (!pvcs.is_empty()).then(|| format!("the data of {}", pvcs.join(", ")));
     let objects = missing.deleted_objects();
     let objects = (!objects.is_empty()).then(|| join_names(&objects));
     let deletions: Vec<String> = data.into_iter().chain(objects).collect();
     let (question, expected_answer) = if let Some(end) = plan.resolved_intent.end {
         (destroy_or_release_prompt(end, &deletions, &plan.stack), plan.stack.as_str())
-    } else if deletions.is_empty() && missing.rollback {
+    } else if deletions.is_empty() && missing.rolls_back() {
         (rollback_prompt(plan), plan.stack.as_str())
-    } else if deletions.is_empty() && (!missing.at_risk.is_empty() || !missing.safeguards().is_empty()) {
+    } else if deletions.is_empty() && missing.has_lasting_effect() {
         let question =
             format!("{} Type the stack's name, `{}`, to confirm:", restart_notice(plan), plan.stack);
         (question.trim_start().to_owned(), plan.stack.as_str())
@@ -127,7 +121,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     let question = message!(
         "{safeguards}{autoscaler}{question}",
         safeguards = safeguard_warnings(plan),
-        autoscaler = autoscaler_warning(&missing.at_risk),
+        autoscaler = autoscaler_warning(&missing.pvcs_at_risk()),
         question
     );
     if prompt_for_answer(question, expected_answer, output) {
@@ -178,8 +172,11 @@ fn rollback_prompt(plan: &Plan) -> String {
 fn deletion_prompt(deletions: &[String], plan: &Plan) -> String {
     let deletions = deletions.join(", and ");
     let stack = &plan.stack;
-    let older =
-        if plan.needs().rollback { " Clients may see older data: recent writes may be missing." } else { "" };
+    let older = if plan.grants().rolls_back() {
+        " Clients may see older data: recent writes may be missing."
+    } else {
+        ""
+    };
     format!(
         "This permanently deletes {deletions}.{older}{} Type the stack's name, `{stack}`, to confirm:",
         restart_notice(plan)
@@ -188,7 +185,7 @@ fn deletion_prompt(deletions: &[String], plan: &Plan) -> String {
 
 /// Describes the plan's restarts and downtime in a sentence with a leading space. Empty if there are neither.
 fn restart_notice(plan: &Plan) -> String {
-    let down = match plan.needs().downtime.len() {
+    let down = match plan.grants().downtime().len() {
         0 => "",
         1 => ", and the cluster is unavailable during the restart",
         _ => ", and the cluster is unavailable while they restart",
@@ -201,22 +198,19 @@ fn restart_notice(plan: &Plan) -> String {
 
 /// Builds the prompt for applying several plans together.
 pub fn prompt_for_several_plans(plans: &[&Plan]) -> Message {
-    let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
-    let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
-    let objects: Vec<Named> = plans.iter().flat_map(|plan| needed(plan).deleted_objects()).collect();
+    let all = Grants(plans.iter().flat_map(|plan| plan.grants().0).collect());
     let restarted: Vec<&str> = plans.iter().flat_map(|plan| plan.restarts()).collect();
-    let down = plans.iter().zip(&needs).filter(|(_, needs)| !needs.downtime.is_empty());
-    let down: Vec<&str> = down.map(|(plan, _)| plan.stack.as_str()).collect();
-    let older = plans.iter().zip(&needs).filter(|(_, needs)| needs.rollback);
-    let older: Vec<&str> = older.map(|(plan, _)| plan.stack.as_str()).collect();
-    let at_risk: Vec<String> = needs.iter().flat_map(|needs| needs.at_risk.clone()).collect();
+    let stacks_where = |has_effect: fn(Grants) -> bool| {
+        let affected = plans.iter().filter(|plan| has_effect(plan.grants()));
+        Vec::from_iter(affected.map(|plan| plan.stack.as_str())).join(", ")
+    };
     let costs = [
-        ("They permanently delete the data of", data.join(", ")),
-        ("They permanently delete", join_names(&objects)),
-        ("The autoscaler may delete the data of", at_risk.join(", ")),
+        ("They permanently delete the data of", all.deleted_pvcs().join(", ")),
+        ("They permanently delete", join_names(&all.deleted_objects())),
+        ("The autoscaler may delete the data of", all.pvcs_at_risk().join(", ")),
         ("They restart", restarted.join(", ")),
-        ("Clients of these stacks may see older data:", older.join(", ")),
-        ("These stacks will be unavailable:", down.join(", ")),
+        ("Clients of these stacks may see older data:", stacks_where(|grants| grants.rolls_back())),
+        ("These stacks will be unavailable:", stacks_where(|grants| !grants.downtime().is_empty())),
     ];
     let costs = costs.iter().filter(|(_, names)| !names.is_empty());
     let costs: String = costs.map(|(what, names)| format!(" {what} {names}.")).collect();
@@ -269,7 +263,7 @@ mod tests {
     use super::*;
     use crate::{
         desired::desired,
-        plan::{Cost, Intent, PlanInputs, Step, WarningCode, plan},
+        plan::{Cost, Flag, Intent, PlanInputs, Step, WarningCode, plan},
         stack::{Stack, parse_and_check},
         value::safeguard::Safeguard,
         world::{observed::journal::StepCount, recording::Recording},
@@ -309,8 +303,7 @@ mod tests {
     }
 
     fn allow(pvcs: &[&str]) -> Allowances {
-        let pvcs = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
-        Allowances { data_loss: Which::These(pvcs), ..Allowances::default() }
+        pvcs.iter().map(|pvc| Flag::DataLoss((*pvc).to_owned())).collect()
     }
 
     #[test]
@@ -397,10 +390,10 @@ mod tests {
     }
 
     #[test]
-    fn prompt_can_grant_every_allowance_except_downtime() {
-        let asked = with_promptable_allowances(&Allowances::default());
-        let expected =
-            Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };
-        assert_eq!(asked, expected);
+    fn prompt_can_grant_everything_except_downtime() {
+        let costs = [Cost::Rollback, Cost::Downtime { member: "orders-0".into() }];
+        let plan = plan_deleting_pvc("a").edited(|plan| plan.steps[0].costs.extend(costs));
+        let prompted = Allowances { is_prompted: true, ..Allowances::default() };
+        assert_eq!(prompted.missing(&plan).flags(), ["--allow-downtime"]);
     }
 }

@@ -109,7 +109,7 @@ impl<W: World> Run<'_, W> {
             return self.update_volume_record(update).await;
         };
         // Members may have started on older data by themselves. Do not mistake that for the user's choice.
-        let is_approved = plan.needs().rollback
+        let is_approved = plan.grants().rolls_back()
             || self.journal.unfinished_restore().is_some()
             || !self.volumes.record.served.has_last_served_elsewhere(self.active_data_dir());
         let has_switched_dirs = is_approved && self.record_serving().await?;

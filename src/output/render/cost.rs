@@ -1,7 +1,7 @@
 //! Describes the restarts, downtime and data loss that a plan causes.
 
 use crate::{
-    plan::{Action, Change, Cost, Ending, Plan, Step, Verb, needed},
+    plan::{Action, Change, Cost, Ending, Plan, Step, Verb},
     value::{
         object::{Kind, ObjectKey},
         quantity::count,
@@ -37,7 +37,7 @@ pub fn badge(plan: &Plan, change: &Change) -> String {
 
 /// Returns a label such as `ROLLING RESTART of 3 members`.
 fn restart_badge(plan: &Plan) -> String {
-    let downtime = !plan.needs().downtime.is_empty();
+    let downtime = !plan.grants().downtime().is_empty();
     match plan.restarts().len() {
         1 if downtime => "RESTART of 1 member with DOWNTIME".to_owned(),
         1 => "RESTART of 1 member".to_owned(),
@@ -56,7 +56,7 @@ pub struct Deleted {
 
 /// Returns the PVCs and pods whose data the plan deletes.
 pub fn deleted_data(plan: &Plan) -> Vec<Deleted> {
-    let pvcs = needed(plan).data_loss.into_iter();
+    let pvcs = plan.grants().deleted_pvcs().into_iter();
     pvcs.map(|pvc| Deleted {
         recreated: plan.steps.iter().any(|step| wipes_member_data(step, &pvc)),
         key: ObjectKey::new(pod_or_pvc_kind(plan, &pvc), &plan.namespace, &pvc),
@@ -92,7 +92,7 @@ pub fn disruption_note(step: &Step) -> Option<&'static str> {
 
 /// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`
 pub fn summarize_impact(plan: &Plan) -> String {
-    let while_down = |clause: &str| match plan.needs().downtime.is_empty() {
+    let while_down = |clause: &str| match plan.grants().downtime().is_empty() {
         true => String::new(),
         false => format!("; the cluster is unavailable while {clause}"),
     };
@@ -115,18 +115,18 @@ pub fn summarize_impact(plan: &Plan) -> String {
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
     let safeguards = plan.safeguards_given_up();
     let deletes_backups = safeguards.contains(&Safeguard::BackupHistory);
-    let data = match plan.needs().data_loss.len() {
+    let data = match plan.grants().deleted_pvcs().len() {
         0 if plan.replaces_lost_cluster() => "Clients get an EMPTY cluster; no backup is deleted.".to_owned(),
-        0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
+        0 if at_risk > 0 && plan.grants().rolls_back() => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
         0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)
             && plan.resolved_intent.key_restore.is_some()
-            && plan.needs().rollback =>
+            && plan.grants().rolls_back() =>
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
         }
-        0 if plan.needs().rollback && deletes_backups => "Clients may see older data.".to_owned(),
-        0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
+        0 if plan.grants().rolls_back() && deletes_backups => "Clients may see older data.".to_owned(),
+        0 if plan.grants().rolls_back() => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()
         }

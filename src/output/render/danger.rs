@@ -1,6 +1,6 @@
 //! Classifies plans by risk, so that a list of plans can be sorted and summarized.
 
-use crate::plan::{Cost, Ending, Plan, Verb, needed};
+use crate::plan::{Cost, Ending, Plan, Verb};
 
 /// The risk level of a plan. The most severe level sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,13 +33,7 @@ impl Danger {
         match plan {
             _ if !plan.failed_reads.is_empty() => Danger::Error,
             _ if !plan.blocked.is_empty() => Danger::Blocked,
-            _ if has_cost(|cost| {
-                matches!(cost, Cost::DataLoss { .. } | Cost::Deletion { .. } | Cost::Rollback)
-            }) =>
-            {
-                Danger::Loss
-            }
-            _ if !plan.needs().at_risk.is_empty() || !needed(plan).safeguards().is_empty() => Danger::Loss,
+            _ if plan.grants().has_lasting_effect() => Danger::Loss,
             _ if plan.resolved_intent.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,

@@ -33,7 +33,7 @@ use super::{
     cost::{Deleted, deleted_data},
 };
 use crate::{
-    plan::{Blocked, CheckOutcome, Confidence, Consent, Contested, Counts, Help, Plan, Tally, Verb},
+    plan::{Blocked, CheckOutcome, Confidence, Contested, Counts, Grants, Help, Plan, Tally, Verb},
     value::safeguard::Safeguard,
 };
 
@@ -181,46 +181,16 @@ fn convert_check(check: &crate::plan::Check) -> Check {
 }
 
 /// Returns an error for each failed read, each reason that blocks the plan, and each missing allowance.
-pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
+pub(super) fn diagnostics(plan: &Plan, missing: &Grants) -> Vec<Diagnostic> {
     let failed_reads =
         plan.failed_reads.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {
         let error = Diagnostic::error(code, reason, help.as_ref().map(Help::message));
         Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }
     });
-    let mut all: Vec<Diagnostic> = failed_reads.chain(blocked).collect();
-    let mut needs = |code: &str, flag: &str, what: String| {
-        all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it").into())))
-    };
-    for pvc in &missing.data_loss {
-        let what = format!("the plan deletes the data of PVC `{pvc}`");
-        needs("plan::needs_data_loss", &format!("--allow-data-loss {pvc}"), what);
-    }
-    for pvc in &missing.at_risk {
-        let what = format!(
-            "the autoscaler may delete the data of PVC `{pvc}` when it removes the PVC's \
-            node for being empty"
-        );
-        needs("plan::needs_data_loss", &format!("--allow-data-loss {pvc}"), what);
-    }
-    for object in &missing.delete {
-        let what = match Safeguard::named(object) {
-            Some(safeguard) => format!("the plan {}", safeguard.effect()),
-            None => format!("the plan permanently deletes `{object}`"),
-        };
-        needs("plan::needs_delete", &format!("--allow-delete {object}"), what);
-    }
-    for member in &missing.downtime {
-        let when = plan.pause().map_or_else(|| format!("while `{member}` restarts"), str::to_owned);
-        needs("plan::needs_downtime", "--allow-downtime", format!("the cluster will be unavailable {when}"));
-    }
-    if missing.rollback {
-        let what = if plan.replaces_lost_cluster() {
-            "clients get an empty cluster"
-        } else {
-            "clients may see older data"
-        };
-        needs("plan::needs_rollback", "--allow-rollback", what.to_owned());
-    }
-    all
+    let needs = missing.0.iter().map(|grant| {
+        let flag = grant.flag();
+        Diagnostic::error(flag.code(), grant.sentence(plan), Some(format!("{flag} allows it").into()))
+    });
+    failed_reads.chain(blocked).chain(needs).collect()
 }

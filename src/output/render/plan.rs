@@ -16,9 +16,7 @@ use super::{
     volatile::{DATABASE, LEADER},
 };
 use crate::{
-    plan::{
-        self, Against, Allowances, Check, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning, needed,
-    },
+    plan::{self, Against, Allowances, Check, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning},
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},
@@ -382,7 +380,7 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
 
 /// Formats the suggested apply command. It is never wrapped, so that it can be copied.
 fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
-    let needed = needed(plan).flags();
+    let needed = plan.grants().flags();
     let command = match hint {
         Hint::Saved { target } => Command::tool("apply").quoted_args(needed).with_target(target),
         Hint::File { whole_digest, target, flags } => {

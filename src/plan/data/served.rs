@@ -141,7 +141,7 @@ pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
 /// Describes the writes that a plan discards, as in "discards any writes that the snapshot lacks". This accompanies
 /// all advice to use `--allow-rollback`. Returns `None` if the plan does not need that flag.
 pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -> Option<String> {
-    if !plan.needs().rollback {
+    if !plan.grants().rolls_back() {
         return None;
     }
     if plan.replaces_lost_cluster() {

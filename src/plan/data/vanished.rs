@@ -131,6 +131,6 @@ pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
             .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
     };
     let deletes_data =
-        plan.resolved_intent.end == Some(Ending::Destroy) && !plan.needs().data_loss.is_empty();
+        plan.resolved_intent.end == Some(Ending::Destroy) && !plan.grants().deleted_pvcs().is_empty();
     if deletes_data { plan.steps.iter().position(ends_install) } else { None }
 }

@@ -128,7 +128,7 @@ pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, in
                         .warning("no member runs, and `release` will leave the cluster stopped"),
                 );
             }
-            let keeps_data = plan.needs().data_loss.is_empty();
+            let keeps_data = plan.grants().deleted_pvcs().is_empty();
             if let Some(missing_writes) = served::find_missing_writes(desired, observed)
                 && keeps_data
             {

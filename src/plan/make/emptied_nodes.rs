@@ -104,7 +104,7 @@ fn pvcs_on_emptied_nodes<'a>(
     live: &'a Live,
 ) -> Vec<KeptPvc<'a>> {
     let names = &desired.names;
-    let deleted = plan.needs().data_loss;
+    let deleted = plan.grants().deleted_pvcs();
     let kept_pvc = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;

@@ -75,7 +75,7 @@ impl Scene {
     fn needs_consent(&self) -> bool {
         let plan = self.plan();
         assert_eq!(plan.blocked, []);
-        !plan.needs().at_risk.is_empty()
+        !plan.grants().pvcs_at_risk().is_empty()
     }
 
     fn plan(&self) -> Plan {

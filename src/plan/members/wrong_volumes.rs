@@ -38,7 +38,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
                 what,
                 message!("{status} says what to do", status = Command::tool("status")),
             ));
-        } else if member.pvc.is_some_and(|pvc| plan.needs().data_loss.contains(&pvc.name)) {
+        } else if member.pvc.is_some_and(|pvc| plan.grants().deleted_pvcs().contains(&pvc.name)) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
             )));

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    plan::{Action, Cost, Draft, Step, Tally, Verb},
+    plan::{Action, Cost, Draft, Grant, Step, Tally, Verb},
     value::{
         object::{Kind, Named},
         safeguard::Safeguard,
@@ -32,82 +32,6 @@ pub struct Needs {
     pub at_risk: BTreeSet<String>,
 }
 
-/// The allowances that a plan needs. Like [`Needs`], but listed in step order for display.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Consent {
-    /// PVCs whose data is deleted.
-    pub data_loss: Vec<String>,
-    /// Objects that are deleted and cannot be created again as they are, and safeguards that are given up.
-    /// To describe them, use [`Consent::deleted_objects`] and [`Consent::safeguards`].
-    pub delete: Vec<Named>,
-    /// Members whose restart makes the cluster unavailable.
-    pub downtime: Vec<String>,
-    /// Whether the cluster is rolled back to older data.
-    pub rollback: bool,
-    /// PVCs whose data is lost if an autoscaler removes their nodes.
-    pub at_risk: Vec<String>,
-}
-
-/// Returns the allowances needed to apply the plan, in step order.
-pub fn needed(plan: &Draft) -> Consent {
-    let mut needed = Consent::default();
-    for cost in plan.steps.iter().flat_map(|step| &step.costs) {
-        match cost {
-            Cost::DataLoss { pvc } => push_unique(&mut needed.data_loss, pvc),
-            Cost::Deletion { object } => push_unique(&mut needed.delete, object),
-            Cost::Downtime { member } => push_unique(&mut needed.downtime, member),
-            Cost::Rollback => needed.rollback = true,
-            Cost::EmptiedNode { pvc, in_bucket: false } => push_unique(&mut needed.at_risk, pvc),
-            Cost::Safeguard { safeguard, needs_consent: true } => {
-                push_unique(&mut needed.delete, &safeguard.allowance())
-            }
-            Cost::Restart { .. }
-            | Cost::EmptiedNode { in_bucket: true, .. }
-            | Cost::Safeguard { needs_consent: false, .. } => {}
-        }
-    }
-    needed
-}
-
-fn push_unique<T: PartialEq + Clone>(list: &mut Vec<T>, item: &T) {
-    if !list.contains(item) {
-        list.push(item.clone());
-    }
-}
-
-impl Consent {
-    /// Returns true if no allowance is needed.
-    pub fn is_empty(&self) -> bool {
-        *self == Consent::default()
-    }
-
-    /// Returns the PVCs that `--allow-data-loss` must list.
-    pub(crate) fn data_loss_pvcs(&self) -> Vec<String> {
-        self.data_loss.iter().chain(&self.at_risk).cloned().collect()
-    }
-
-    /// Returns the entries of `delete` that are really deleted.
-    pub fn deleted_objects(&self) -> Vec<Named> {
-        self.delete.iter().filter(|named| Safeguard::named(named).is_none()).cloned().collect()
-    }
-
-    /// Returns the entries of `delete` that are safeguards.
-    pub fn safeguards(&self) -> Vec<Safeguard> {
-        self.delete.iter().filter_map(Safeguard::named).collect()
-    }
-
-    /// Returns the `--allow-*` flags that grant exactly these allowances.
-    pub fn flags(&self) -> Vec<String> {
-        let pvcs = self.data_loss_pvcs();
-        let pvcs = (!pvcs.is_empty()).then(|| format!("--allow-data-loss {}", pvcs.join(",")));
-        let objects: Vec<String> = self.delete.iter().map(ToString::to_string).collect();
-        let objects = (!objects.is_empty()).then(|| format!("--allow-delete {}", objects.join(",")));
-        let downtime = (!self.downtime.is_empty()).then(|| "--allow-downtime".to_owned());
-        let rollback = self.rollback.then(|| "--allow-rollback".to_owned());
-        pvcs.into_iter().chain(objects).chain(downtime).chain(rollback).collect()
-    }
-}
-
 /// The number of objects for each kind of change. Every plan summary uses these counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
@@ -131,7 +55,7 @@ impl Draft {
             change: self.with(Verb::Update) + self.with(Verb::Adopt),
             recreate: self.with(Verb::Recreate),
             release: self.with(Verb::Release),
-            delete: self.with(Verb::Delete) + self.needs().data_loss.len(),
+            delete: self.with(Verb::Delete) + self.grants().deleted_pvcs().len(),
         }
     }
 
@@ -151,21 +75,25 @@ impl Draft {
         self.access.iter().filter(|change| change.verb.is_some()).count()
     }
 
-    /// Returns the allowances needed to apply the plan.
+    /// Returns the grants that the plan needs, as its JSON lists them.
     pub fn needs(&self) -> Needs {
-        let Consent { data_loss, delete, downtime, rollback, at_risk } = needed(self);
-        Needs {
-            data_loss: data_loss.into_iter().collect(),
-            delete: delete.into_iter().collect(),
-            downtime: downtime.into_iter().collect(),
-            rollback,
-            at_risk: at_risk.into_iter().collect(),
+        let mut needs = Needs::default();
+        for grant in self.grants().0 {
+            match grant {
+                Grant::DataLoss(pvc) => _ = needs.data_loss.insert(pvc),
+                Grant::DataAtRisk(pvc) => _ = needs.at_risk.insert(pvc),
+                Grant::Delete(object) => _ = needs.delete.insert(object),
+                Grant::GiveUp(safeguard) => _ = needs.delete.insert(safeguard.allowance()),
+                Grant::Downtime(member) => _ = needs.downtime.insert(member),
+                Grant::Rollback | Grant::EmptyCluster => needs.rollback = true,
+            }
         }
+        needs
     }
 
     /// Returns true if the plan needs an allowance because it shortens the history of backups.
     pub(crate) fn shortens_retention(&self) -> bool {
-        needed(self).safeguards().contains(&Safeguard::BackupHistory)
+        self.grants().0.contains(&Grant::GiveUp(Safeguard::BackupHistory))
     }
 
     /// Returns the PVCs whose nodes an autoscaler could remove once the plan has stopped the members. Includes PVCs
@@ -181,7 +109,7 @@ impl Draft {
     /// Returns true if the plan empties autoscaled nodes, but needs no allowance for that because a snapshot is saved
     /// to a bucket.
     pub(crate) fn relies_on_bucket(&self) -> bool {
-        !self.pvcs_on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
+        !self.pvcs_on_emptied_nodes().is_empty() && self.grants().pvcs_at_risk().is_empty()
     }
 
     /// Returns the members that restart, ordered by their first restart.
@@ -225,7 +153,9 @@ impl Draft {
             return None;
         }
         step.actions.iter().find_map(|action| match action {
-            Action::StopMembers { .. } if !self.needs().rollback && !self.resolved_intent.is_rebuild() => {
+            Action::StopMembers { .. }
+                if !self.grants().rolls_back() && !self.resolved_intent.is_rebuild() =>
+            {
                 Some("until you wake it")
             }
             Action::MoveIn { .. } => Some(

@@ -4,7 +4,7 @@
 //! planning machine can read.
 //!
 //! To add a safeguard, add a variant, put the settings that it compares into [`SafeguardSettings`], and call
-//! [`Draft::give_up`] from a check in `plan::make`. The flags, prompts, output formats and Helm's token then cover it.
+//! [`Draft::give_up`] from a check in `plan::make`. The compiler then asks for its flag, its sentence and its binding.
 
 use std::collections::BTreeSet;
 

@@ -8,7 +8,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Intent, Plan, data::served, model::context::PlanContext, needed},
+    plan::{Intent, Plan, data::served, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -65,11 +65,11 @@ pub fn other_cluster_caveat(context: PlanContext<'_>, snapshot: &KnownSnapshot) 
 /// Names the PVCs and objects that the advised `apply` deletes because of unrelated changes in the stack file, and
 /// the safeguards that it gives up. They are easy to overlook, because the advised command already allows them.
 pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
-    let needed = needed(plan);
-    let is_repaired = |pvc: &&String| {
+    let needed = plan.grants();
+    let is_repaired = |pvc: &String| {
         intent.restore.is_some() || intent.replace.iter().any(|member| pvc.ends_with(&format!("-{member}")))
     };
-    let pvcs = needed.data_loss.iter().filter(|pvc| !is_repaired(pvc)).cloned();
+    let pvcs = needed.deleted_pvcs().into_iter().filter(|pvc| !is_repaired(pvc));
     let losses: Vec<String> = pvcs.chain(needed.deleted_objects().iter().map(ToString::to_string)).collect();
     let mut caveat = String::new();
     if !losses.is_empty() {

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Advice, Remedy, blocker_help};
 use crate::{
-    plan::{Plan, data::restore::stalled, needed},
+    plan::{Plan, data::restore::stalled},
     value::{
         command::Command,
         message::{Message, message},
@@ -31,7 +31,8 @@ pub fn fallback_remedy(
         status = Command::tool("status"),
         time = stalled::format_time_of_day(now + SignedDuration::from_secs(45))
     );
-    let needed = needed(plain_plan);
+    let needed = plain_plan.grants();
+    let deletes = !needed.deleted_pvcs().is_empty() || !needed.deleted_objects().is_empty();
     let what = match (holder, plain_plan.blocked.iter().find(|reason| reason.help.is_some())) {
         (Some(holder), _) => message!("let the run of {holder} finish, and {again}", holder, again),
         (_, Some(reason)) => {
@@ -47,7 +48,7 @@ pub fn fallback_remedy(
                 again
             )
         }
-        _ if needed.data_loss.is_empty() && needed.delete.is_empty() => {
+        _ if !deletes && needed.safeguards().is_empty() => {
             let effect = if plain_plan.clears_space_alarm() {
                 "clears the NOSPACE alarm, so that etcd accepts writes again. It "
             } else {
@@ -62,7 +63,6 @@ pub fn fallback_remedy(
             return Remedy::Apply { flags: needed.flags(), purpose }.into();
         }
         _ => {
-            let deletes = !needed.data_loss.is_empty() || !needed.deleted_objects().is_empty();
             let effect = match needed.safeguards().first() {
                 Some(safeguard) if !deletes => safeguard.effect(),
                 _ => "deletes data or objects",

@@ -9,10 +9,10 @@
 use super::{PlannedAdvice, Remedy, edits};
 use crate::{
     desired::Desired,
+    plan::Grant,
     plan::{
         Code, Intent, Plan,
         model::{change::differences, context::PlanContext},
-        needed,
     },
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
     world::{
@@ -122,12 +122,8 @@ fn advise_apply_in_any_phase(
 ) -> Option<Remedy> {
     let is_passing =
         plan.blocked.iter().all(|reason| reason.is(Code::Unhealthy) || reason.is(Code::NoQuorum));
-    let mut allowances = needed(&plan);
-    let is_destructive = !allowances.data_loss.is_empty()
-        || !allowances.at_risk.is_empty()
-        || !allowances.delete.is_empty()
-        || allowances.rollback
-        || intent.allow_new_certificates;
+    let mut allowances = plan.grants();
+    let is_destructive = allowances.has_lasting_effect() || intent.allow_new_certificates;
     if !is_passing
         || is_destructive
         || roster.members().any(|member| member.is_voter() && member.should_be_replaced())
@@ -137,7 +133,7 @@ fn advise_apply_in_any_phase(
     // If the kills already cost the quorum, whether a restart counts as downtime depends on the phase.
     let members = usize::from(desired.stack.members);
     if members.saturating_sub(killed.len()) < quorum(members) {
-        allowances.downtime.extend(killed.iter().map(|restart| restart.pod.name.clone()));
+        allowances.0.extend(killed.iter().map(|restart| Grant::Downtime(restart.pod.name.clone())));
     }
     let caveat = if changes_image(desired, &plan) {
         ". The command also changes etcd's image, so first take any pending upgrade out of the stack file"

@@ -101,7 +101,7 @@ fn resume_advice_with_allowances(
     rollback_caveat: &Message,
     next: Option<Next>,
 ) -> Option<Remedy> {
-    let flags = plan::needed(plan).flags();
+    let flags = plan.grants().flags();
     let purpose = message!("resumes the run that did not finish{rollback_caveat}", rollback_caveat);
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Intent, Plan, Remedy, Restore, needed},
+    plan::{Blocked, Intent, Plan, Remedy, Restore},
     report::{
         reasons,
         status::{self, ClusterStatus, State},
@@ -223,7 +223,7 @@ impl Person {
         let typed = flags.join(" ");
         let intent = self.parse(&format!("apply FILE {typed}")).ok_or("that cannot be typed")?;
         let plan = self.world.plan_with(&intent);
-        if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| !typed.contains(flag)) {
+        if !plan.is_applicable() || plan.grants().flags().iter().any(|flag| !typed.contains(flag)) {
             return Err(format!("`{typed}` does not work when typed: {:?}", reasons(&plan)));
         }
         Ok(intent)

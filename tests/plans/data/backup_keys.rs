@@ -1,7 +1,7 @@
 //! Plans that stop encrypting backups, or rely on backups which the private keys in the bucket's Secret cannot decrypt.
 
 use etcdctl_stack::{
-    plan::{Intent, Plan, adjust_to_live, needed},
+    plan::{Intent, Plan, adjust_to_live},
     value::{recipient::PrivateKeyFacts, safeguard::Safeguard},
     world::observed::{Lookup, ResolvedIntent},
 };
@@ -39,7 +39,7 @@ fn plan_to(mut world: World, keys: Lookup<PrivateKeyFacts>, file: &str) -> Plan 
 }
 
 fn needs_consent(plan: &Plan) -> bool {
-    needed(plan).safeguards() == [Safeguard::BackupKeyCheck]
+    plan.grants().safeguards() == [Safeguard::BackupKeyCheck]
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn plan_with_right_key(world: World, file: &str) -> Plan {
 }
 
 fn stops_encrypting(plan: &Plan) -> bool {
-    needed(plan).safeguards() == [Safeguard::BackupEncryption]
+    plan.grants().safeguards() == [Safeguard::BackupEncryption]
 }
 
 #[test]

@@ -8,8 +8,8 @@ use etcdctl_stack::{
         render::{self, About, Limit, Links, PlanWithStatus, Style},
     },
     plan::{
-        Action, Allowances, Confidence, Ending, Intent, Placeholder, Plan, Step, Which, action_hashes,
-        adjust_to_live, needed, settings_before, unknown,
+        Action, Allowances, Confidence, Ending, Flag, Intent, Placeholder, Plan, Step, action_hashes,
+        adjust_to_live, settings_before, unknown,
     },
     value::{member::Id, object::Object},
     world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::RunRecord},
@@ -82,7 +82,7 @@ fn plan_with(mut world: World, snapshots: Snapshots, file: &str) -> Plan {
 
 #[track_caller]
 fn needs_consent(plan: &Plan) -> bool {
-    let flags = needed(plan).flags();
+    let flags = plan.grants().flags();
     assert!(flags.is_empty() || flags == ["--allow-delete Safeguard/backup-history"], "{flags:?}");
     !flags.is_empty()
 }
@@ -147,7 +147,7 @@ fn store_that_was_not_listed_needs_consent_and_does_not_change_the_digest() {
     assert!(empty.digest.is_some() && empty.digest == failed.digest);
 
     // The command that one machine prints also works on the other.
-    let allowances = Allowances { delete: Which::These(failed.needs().delete), ..Allowances::default() };
+    let allowances = Allowances::from_iter(failed.needs().delete.into_iter().map(Flag::Delete));
     assert!(allowances.missing(&failed).is_empty());
     assert_eq!(allowances.named_but_not_deleted(&empty), (vec![], vec![]));
 }

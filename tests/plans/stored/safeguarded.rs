@@ -1,6 +1,6 @@
 //! The stored files of an undo that was killed in its second phase, and a saved plan that gives up a safeguard.
 
-use etcdctl_stack::{output::plan_file::PlanFile, plan::needed, world::observed::Journal};
+use etcdctl_stack::{output::plan_file::PlanFile, world::observed::Journal};
 use serde_json::{Value, json};
 
 use crate::harness::records::read_earlier_recording;
@@ -21,7 +21,7 @@ fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss(
     let saved = PlanFile::read(SAVED).unwrap();
     assert_eq!(json!(saved)["content"], parse(SAVED)["content"]);
     assert_eq!(
-        needed(&saved.stored_plan().unwrap().plan).flags(),
+        saved.stored_plan().unwrap().plan.grants().flags(),
         ["--allow-delete Safeguard/network-policy"]
     );
 }

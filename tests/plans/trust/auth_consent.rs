@@ -1,7 +1,7 @@
 //! Plans that disable auth, or that enable it after any client could have created users and set passwords.
 
 use etcdctl_stack::{
-    plan::{needed, settings_after_success, settings_before},
+    plan::{settings_after_success, settings_before},
     value::access::{ROOT, User},
     world::observed::{Lookup, journal::RunRecord},
 };
@@ -22,7 +22,7 @@ const NOTHING: [&str; 0] = [];
 
 /// The allowances that the plan needs. They depend on the last run's stack file, which a recording lacks.
 fn flags(world: &World) -> Vec<String> {
-    needed(&world.unchecked_plan()).flags()
+    world.unchecked_plan().grants().flags()
 }
 
 fn succeeded(file: &str) -> RunRecord {

@@ -1,7 +1,7 @@
 //! Plans that remove a NetworkPolicy's restrictions, on ports where the members do or do not authenticate.
 
 use etcdctl_stack::{
-    plan::{Ending, adjust_to_live, needed, settings_before},
+    plan::{Ending, adjust_to_live, settings_before},
     world::observed::journal::RunRecord,
 };
 
@@ -23,7 +23,7 @@ fn changed(tls: &str, before: &str, after: &str) -> World {
 }
 
 fn needs_flag(world: &World) -> bool {
-    needed(&world.applicable_plan()).flags().iter().any(|flag| flag == FLAG)
+    world.applicable_plan().grants().flags().iter().any(|flag| flag == FLAG)
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn reverting_the_policy_of_a_failed_run_needs_no_allowance() {
         let mut world = changed(NO_CLIENT_CERTIFICATES, LIMITED, "");
         world.journal().run =
             Some(RunRecord { stack: file(LIMITED), settings_before, finished_at: Some(NOW), ..succeeded });
-        let flags = needed(&world.unchecked_plan()).flags();
+        let flags = world.unchecked_plan().grants().flags();
         assert_eq!(flags.iter().any(|flag| flag == FLAG), is_needed, "{before_the_run}");
     }
 }

@@ -165,7 +165,7 @@ async fn explain_failure(
             .into();
     }
     let offers_restore = planned.plan.replaces_lost_cluster();
-    if planned.plan.is_applicable() && planned.plan.needs().rollback && !offers_restore {
+    if planned.plan.is_applicable() && planned.plan.grants().rolls_back() && !offers_restore {
         let mut reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
         commands.complete(&mut reason, planned.found(cluster.now()));
         return reason.into();
@@ -274,7 +274,8 @@ pub async fn uninstall(
 async fn lacks_consent_to_empty_nodes(loaded: &StackFile, arguments: &Apply, global: &Global) -> bool {
     let Ok(cluster) = global.cluster_for(loaded).await else { return false };
     let planned = cluster.plan(loaded, &arguments.intents.unresolved_intent(), &Caller::default()).await;
-    planned.is_ok_and(|planned| !arguments.intents.allowances().missing(&planned.plan).at_risk.is_empty())
+    planned
+        .is_ok_and(|planned| !arguments.intents.allowances().missing(&planned.plan).pvcs_at_risk().is_empty())
 }
 
 #[cfg(test)]

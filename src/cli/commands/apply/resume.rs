@@ -5,9 +5,8 @@ use std::path::Path;
 
 use crate::{
     output::render,
-    plan::{Consent, Cost, Intent, Plan, needed},
+    plan::{Cost, Grant, Intent, Plan},
     report::{Outcome, Report},
-    value::safeguard::Safeguard,
 };
 
 /// Returns the flags needed to resume the run, quoted for a shell.
@@ -16,24 +15,25 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     // completed run has no remaining steps. Its `report.left` describes a new plan, so ignore it.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
     let is_pending = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
-    let mut consent: Consent = needed(plan);
-    consent.data_loss.retain(|pvc| is_pending(Cost::DataLoss { pvc: pvc.clone() }));
-    consent.at_risk.retain(|pvc| is_pending(Cost::EmptiedNode { pvc: pvc.clone(), in_bucket: false }));
-    // A safeguard may be needed until the change has finished, and `apply` never rejects one.
-    consent.delete.retain(|object| {
-        Safeguard::named(object).is_some() || is_pending(Cost::Deletion { object: object.clone() })
+    let mut grants = plan.grants();
+    grants.0.retain(|grant| match grant.clone() {
+        Grant::DataLoss(pvc) => is_pending(Cost::DataLoss { pvc }),
+        Grant::DataAtRisk(pvc) => is_pending(Cost::EmptiedNode { pvc, in_bucket: false }),
+        Grant::Delete(object) => is_pending(Cost::Deletion { object }),
+        // These may be needed until the change has finished, and `apply` never rejects their flags.
+        Grant::GiveUp(_) | Grant::Downtime(_) | Grant::Rollback | Grant::EmptyCluster => true,
     });
     let how =
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
     let snapshot_dir_flag =
         snapshot_dir.map(|dir| format!("--snapshot-dir {}", render::quoted(&dir.to_string_lossy())));
-    render::intent_flags(&how).into_iter().chain(snapshot_dir_flag).chain(consent.flags()).collect()
+    render::intent_flags(&how).into_iter().chain(snapshot_dir_flag).chain(grants.flags()).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{output::plan_file::PlanFile, plan::Step};
+    use crate::{output::plan_file::PlanFile, plan::Step, value::safeguard::Safeguard};
 
     #[test]
     fn resume_flags_omit_pvcs_that_are_already_deleted() {

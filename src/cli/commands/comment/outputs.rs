@@ -34,7 +34,7 @@ pub fn append_outputs(path: &Path, plans: &[PlanFile], url: Option<&str>) -> io:
     let stored_plans = || plans.iter().filter_map(PlanFile::stored_plan).map(|stored| &stored.plan);
     let counts: Vec<Counts> = stored_plans().map(|plan| plan.counts()).collect();
     let total = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
-    let data_loss: usize = stored_plans().map(|plan| plan.needs().data_loss.len()).sum();
+    let data_loss: usize = stored_plans().map(|plan| plan.grants().deleted_pvcs().len()).sum();
     let digest = match plans {
         [only] => only.stored_plan().and_then(|stored| stored.plan.digest.clone()).map(|digest| digest.0),
         _ => None,

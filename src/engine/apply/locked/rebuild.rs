@@ -12,7 +12,7 @@ use crate::{
         execute::{Options, StopSignal},
         observe::Planned,
     },
-    plan::{Caller, Consent, Intent, Plan, rebuild::describe_unraised_revision},
+    plan::{Caller, Grant, Intent, Plan, rebuild::describe_unraised_revision},
     report::{Event, Outcome, Report, reasons},
     value::message::{Message, message},
 };
@@ -126,7 +126,8 @@ impl Locked<'_> {
         if !plan.is_applicable() {
             return Err(Message::join(reasons(plan), "; "));
         }
-        let missing = Consent { downtime: Vec::new(), ..self.settings.allowances.missing(plan) };
+        let mut missing = self.settings.allowances.missing(plan);
+        missing.0.retain(|grant| !matches!(grant, Grant::Downtime(_)));
         if missing.is_empty() {
             Ok(())
         } else {

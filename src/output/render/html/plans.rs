@@ -17,7 +17,7 @@ use crate::{
             style::{count, escaped},
         },
     },
-    plan::{Blocked, Change, Plan, Verb, needed},
+    plan::{Blocked, Change, Plan, Verb},
     report::{format_failed_reads, in_numbers},
     value::message::{Message, message},
 };
@@ -39,9 +39,9 @@ fn tone_and_label(saved: &PlanFile) -> (Tone, &'static str) {
     match saved.stored_plan().map(|stored| &stored.plan) {
         None => (Tone::Bad, "no plan"),
         Some(plan) if !plan.is_applicable() => (Tone::Bad, "blocked"),
-        Some(plan) if !needed(plan).data_loss.is_empty() => (Tone::Bad, "deletes data"),
+        Some(plan) if !plan.grants().deleted_pvcs().is_empty() => (Tone::Bad, "deletes data"),
         Some(plan) if plan.shortens_retention() => (Tone::Bad, "deletes backups"),
-        Some(plan) if !needed(plan).safeguards().is_empty() => (Tone::Bad, "gives up a safeguard"),
+        Some(plan) if !plan.grants().safeguards().is_empty() => (Tone::Bad, "gives up a safeguard"),
         Some(plan) if plan.is_empty() => (Tone::Good, "no changes"),
         Some(_) => (Tone::Mind, "changes"),
     }

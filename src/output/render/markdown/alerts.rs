@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::escape::{code, fenced_block, truncate_chars, words};
 use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
-    plan::{Blocked, Fact, Plan, Step, Tally, Warning, needed},
+    plan::{Blocked, Fact, Plan, Step, Tally, Warning},
     report::format_failed_reads,
     value::message::Message,
 };
@@ -88,14 +88,16 @@ fn format_names(all: &[String]) -> String {
 
 /// Renders an alert about the plan's deletions, its downtime, and the step with the lowest fault tolerance.
 pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
-    let needed = needed(plan);
+    let needed = plan.grants();
+    let deleted_pvcs = needed.deleted_pvcs();
+    let downtime = needed.downtime();
     let mut items = Vec::new();
     if plan.shuts_down() {
         items.push("**Shuts down the cluster**: clients lose access.".to_owned());
     }
-    if !needed.data_loss.is_empty() {
-        let members = count(needed.data_loss.len(), "member");
-        items.push(format!("**Deletes the data of {members}**: {}.", format_names(&needed.data_loss)));
+    if !deleted_pvcs.is_empty() {
+        let members = count(deleted_pvcs.len(), "member");
+        items.push(format!("**Deletes the data of {members}**: {}.", format_names(&deleted_pvcs)));
     }
     let at_risk = plan.pvcs_on_emptied_nodes();
     if !at_risk.is_empty() {
@@ -111,21 +113,21 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
     items.extend(needed.safeguards().into_iter().map(|safeguard| format!("**{}**", safeguard.headline())));
     if let Some(when) = plan.pause() {
         items.push(format!("**The cluster will be unavailable** {when}."));
-    } else if !needed.downtime.is_empty() {
-        let restart = if needed.downtime.len() == 1 { "restarts" } else { "restart" };
+    } else if !downtime.is_empty() {
+        let restart = if downtime.len() == 1 { "restarts" } else { "restart" };
         items.push(format!(
             "**The cluster will be unavailable** while {} {restart}.",
-            format_names(&needed.downtime)
+            format_names(&downtime)
         ));
     }
     if plan.replaces_lost_cluster() {
         items.push("**Clients get an empty cluster**, without the data of any earlier cluster.".to_owned());
-    } else if needed.rollback {
+    } else if needed.rolls_back() {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
     }
     let snapshot_step = plan.steps.iter().position(Step::saves_snapshot);
     if let Some(index) = snapshot_step
-        && !needed.data_loss.is_empty()
+        && !deleted_pvcs.is_empty()
     {
         items.push(format!("A snapshot is saved first (step {}).", index + 1));
     }

@@ -14,7 +14,7 @@ use crate::{
             volatile::{ON_BASE, SEPARATOR},
         },
     },
-    plan::{Against, Confidence, Plan, helm, needed},
+    plan::{Against, Confidence, Plan, helm},
     value::command::Target,
 };
 
@@ -87,7 +87,7 @@ pub fn apply_instructions(file: &str, stored: &StoredPlan) -> Option<String> {
         return None;
     }
     let digest = plan.digest.as_ref()?;
-    let needs = needed(plan).flags();
+    let needs = plan.grants().flags();
     let allowance_note =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
     let flags = [intent_flags(intent), needs].concat();

@@ -2,7 +2,7 @@
 //! data with them.
 
 use etcdctl_stack::{
-    plan::{Allowances, CheckOutcome, Ending, Plan, Which, needed},
+    plan::{Allowances, CheckOutcome, Ending, Flag, Plan},
     world::observed::{
         Lookup, ResolvedIntent, Volume,
         journal::{RestoreSource, Restored},
@@ -71,7 +71,7 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
             let plan = world.plan();
             assert_eq!(reasons(&plan), [], "{number}");
             assert!(says_how_to_keep_nodes(&plan) && plan.binds_volumes(), "{number}: {:?}", plan.warnings);
-            assert_eq!(needed(&plan).at_risk, at_risk, "{number}");
+            assert_eq!(plan.grants().pvcs_at_risk(), at_risk, "{number}");
             assert!(plan.needs().data_loss.is_empty(), "{number}");
         }
     }
@@ -82,9 +82,9 @@ fn skip_snapshot_on_autoscaled_local_volumes_needs_an_allowance_even_with_a_buck
     let mut world = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}{BUCKET}"), HOST);
     world.intent.skip_snapshot = true;
     let plan = world.plan();
-    let mut given = Allowances { downtime: true, ..Allowances::default() };
+    let mut given = Allowances::from_iter([Flag::Downtime]);
     assert_eq!(given.missing(&plan).flags(), [format!("--allow-data-loss {}", PVCS.join(","))]);
-    given.data_loss = Which::These(PVCS.map(str::to_owned).into());
+    given.flags.extend(PVCS.map(|pvc| Flag::DataLoss(pvc.to_owned())));
     assert!(given.missing(&plan).is_empty());
     assert_eq!(given.named_but_not_deleted(&plan), (vec![], vec![]));
 }
@@ -106,7 +106,7 @@ fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
     let traits = world.nodes()[1].traits.as_mut().expect("known");
     traits.labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
     let plan = world.unchecked_plan();
-    assert_eq!(needed(&plan).at_risk, ["data-orders-1"]);
+    assert_eq!(plan.grants().pvcs_at_risk(), ["data-orders-1"]);
 }
 
 /// An uninstall, planned with the permissions of the Helm chart's Job.
@@ -128,7 +128,7 @@ fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent()
         (Lookup::Absent, &[][..], "whether an autoscaler may remove them"),
     ] {
         let plan = uninstalling(karpenter_api).applicable_plan();
-        assert_eq!(needed(&plan).at_risk, at_risk, "{check}");
+        assert_eq!(plan.grants().pvcs_at_risk(), at_risk, "{check}");
         assert!(plan.checks.iter().any(|found| found.detail.text().contains(check)), "{:?}", plan.checks);
     }
 }
@@ -137,7 +137,7 @@ fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent()
 fn cloud_disks_need_no_allowance_under_karpenter_even_if_nodes_are_unreadable() {
     let mut world = uninstalling(Lookup::Found(()));
     world.live.provisioners = PVCS.map(|pvc| (pvc.to_owned(), "ebs.csi.aws.com".to_owned())).into();
-    assert!(needed(&world.applicable_plan()).is_empty());
+    assert!(world.applicable_plan().grants().is_empty());
 }
 
 #[test]
@@ -149,11 +149,11 @@ fn unreadable_volumes_count_as_local_under_an_autoscaler() {
         plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == CheckOutcome::Unchecked)
     );
     assert!(says_how_to_keep_nodes(&plan), "{:?}", plan.warnings);
-    assert_eq!(needed(&plan).at_risk, PVCS);
+    assert_eq!(plan.grants().pvcs_at_risk(), PVCS);
 }
 
 #[test]
 fn volumes_with_an_unrecognized_affinity_count_as_local_under_an_autoscaler() {
     let plan = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}"), "example.com/rack").plan();
-    assert_eq!(needed(&plan).at_risk, PVCS);
+    assert_eq!(plan.grants().pvcs_at_risk(), PVCS);
 }
