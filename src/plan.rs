@@ -112,8 +112,9 @@ pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub(crate) use model::allowances::ALL_PVCS;
 pub use model::allowances::Allowances;
-pub use model::blocked::{Blocked, Check, CheckOutcome, Contested, Fact};
+pub use model::blocked::{Blocked, Contested, Fact};
 pub use model::change::{FieldIndex, broken_at, differences, stable};
+pub use model::check::{Check, CheckKind, CheckOutcome};
 pub use model::code::Code;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
 pub(crate) use model::finished::CompactPlan;
@@ -341,7 +342,7 @@ pub struct Etcd {
 impl Draft {
     /// Returns true if the plan depends on which volumes exist.
     pub fn binds_volumes(&self) -> bool {
-        self.checks.iter().any(|check| check.name == Check::VOLUMES)
+        self.checks.iter().any(|check| check.kind == CheckKind::Volumes)
     }
 
     /// Returns true if the plan is blocked by a missing ServiceAccount. This happens briefly in a new namespace.
@@ -380,7 +381,7 @@ impl Draft {
 
     /// Orders the warnings, and adds the basis and the digest that an approval is bound to. `dry_runs` are the checks of
     /// pods and PVCs that the approval covers.
-    fn finish(mut self, desired: &Desired, observed: &Observed, dry_runs: &[Check]) -> Plan {
+    fn finish(mut self, desired: &Desired, observed: &Observed, dry_runs: &[serde_json::Value]) -> Plan {
         model::warning::sort(&mut self.warnings);
         self.basis = approval::basis::basis(&self, desired, observed, dry_runs);
         let can_be_approved = self.failed_reads.is_empty() && self.against.is_none();

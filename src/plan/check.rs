@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Blocked, Check, CheckOutcome, Fact, Foreign, Warning, WarningCode,
+    Blocked, Check, CheckKind, CheckOutcome, Fact, Foreign, Warning, WarningCode,
     compare::template::Template,
     members::{
         membership::Moves,
@@ -58,12 +58,12 @@ const FOREIGN_CONSTRAINT_HELP: &str = "the cause is a scheduling constraint that
 /// A check's result and, if it blocks the plan, the reason.
 type Checked = (Check, Option<Blocked>);
 
-fn passed(name: &str, detail: impl Into<Message>) -> Checked {
-    (Check::new(name, CheckOutcome::Pass, detail), None)
+fn passed(kind: CheckKind, detail: impl Into<Message>) -> Checked {
+    (Check::new(kind, CheckOutcome::Pass, detail), None)
 }
 
-fn unchecked(name: &str, detail: impl Into<Message>) -> Checked {
-    (Check::new(name, CheckOutcome::Unchecked, detail), None)
+fn unchecked(kind: CheckKind, detail: impl Into<Message>) -> Checked {
+    (Check::new(kind, CheckOutcome::Unchecked, detail), None)
 }
 
 /// Runs the checks, and returns their results and the reasons that block the plan. If a growing stack lacks nodes or
@@ -96,10 +96,10 @@ pub fn run_preflight_checks(
         let pod = next_pod(desired, &observed.live);
         let pvc = next_pvc(desired, &observed.live);
         let adds_members = creating || pvc.is_some();
-        let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, pvc]);
-        for (name, object) in dry_runs {
+        let dry_runs = CheckKind::DRY_RUNS.into_iter().zip([pod, pvc]);
+        for (kind, object) in dry_runs {
             let Some(object) = object else { continue };
-            let (check, blocker) = check_dry_run(name, &object.key, observed, adds_members);
+            let (check, blocker) = check_dry_run(kind, &object.key, observed, adds_members);
             // Report an exceeded quota only once.
             let rejection = observed.dry_runs.get(&object.key).and_then(DryRun::rejection);
             let is_duplicate =
@@ -235,7 +235,7 @@ fn skipped_node_check(context: PlanContext<'_>) -> Check {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
     };
-    Check::new(Check::NODES, CheckOutcome::Unchecked, detail)
+    Check::new(CheckKind::Nodes, CheckOutcome::Unchecked, detail)
 }
 
 /// Checks that enough nodes accept the members' pods.
@@ -255,26 +255,27 @@ fn check_node_count(context: PlanContext<'_>) -> Check {
         };
         return if desired.stack.placement.autoscaler {
             Check::new(
-                Check::NODES,
+                CheckKind::Nodes,
                 CheckOutcome::Unchecked,
                 format!("{detail}; the autoscaler has to add the missing nodes"),
             )
         } else {
-            Check::new(Check::NODES, CheckOutcome::Fail, detail)
+            Check::new(CheckKind::Nodes, CheckOutcome::Fail, detail)
         };
     }
-    Check::new(Check::NODES, CheckOutcome::Pass, detail)
+    Check::new(CheckKind::Nodes, CheckOutcome::Pass, detail)
 }
 
 /// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning, or if
 /// no member is added and no volume is free. The checks of replacements then decide whether that matters.
 fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
-    const NAME: &str = Check::VOLUMES;
     let PlanContext { desired, observed, .. } = context;
     let volumes = match &observed.live.volumes {
         Lookup::Found(volumes) if placement::are_statically_provisioned(volumes) => volumes,
         Lookup::Found(_) | Lookup::Absent => return None,
-        Lookup::Failed(reason) => return Some(Check::new(NAME, CheckOutcome::Unchecked, reason)),
+        Lookup::Failed(reason) => {
+            return Some(Check::new(CheckKind::Volumes, CheckOutcome::Unchecked, reason));
+        }
     };
     let pvcs = observed.live.pvcs.found().map_or(0, Vec::len);
     let new = usize::from(desired.stack.members).saturating_sub(pvcs);
@@ -282,14 +283,13 @@ fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
-        return Some(Check::new(NAME, CheckOutcome::Fail, detail));
+        return Some(Check::new(CheckKind::Volumes, CheckOutcome::Fail, detail));
     }
-    (free > 0).then(|| Check::new(NAME, CheckOutcome::Pass, suitable))
+    (free > 0).then(|| Check::new(CheckKind::Volumes, CheckOutcome::Pass, suitable))
 }
 
-/// Checks the dry run of a new pod or PVC. The check's detail is part of the plan's digest, so rewording it requires a
-/// new `PLAN_SEMANTICS`.
-fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members: bool) -> Checked {
+/// Checks the dry run of a new pod or PVC.
+fn check_dry_run(check: CheckKind, key: &ObjectKey, observed: &Observed, adds_members: bool) -> Checked {
     let kind = key.kind;
     let is_own_namespace = |candidate: &ObjectKey| {
         candidate.namespace.is_none() && key.namespace.as_ref() == Some(&candidate.name)
@@ -300,13 +300,13 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
         .iter()
         .any(|(key, found)| is_own_namespace(key) && !matches!(found, Lookup::Absent));
     match observed.dry_runs.get(key) {
-        None if namespace_exists => unchecked(name, NOBODY_ASKED),
+        None if namespace_exists => unchecked(check, NOBODY_ASKED),
         None | Some(DryRun::NamespaceMissing) => unchecked(
-            name,
+            check,
             "the namespace does not exist yet; this is checked again once it has been created",
         ),
         Some(DryRun::Accepted { warnings, .. }) if !warnings.is_empty() => {
-            passed(name, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
+            passed(check, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
         }
         // An exceeded quota only matters when adding members, because a restarted pod frees its own share first.
         Some(DryRun::Rejected { message, .. })
@@ -317,11 +317,11 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
             } else {
                 admission_help::blocked_by_template_rejection(key, message)
             };
-            (Check::new(name, CheckOutcome::Fail, format!("{kind} refused")), Some(blocked))
+            (Check::new(check, CheckOutcome::Fail, format!("{kind} refused")), Some(blocked))
         }
-        Some(DryRun::Accepted { .. } | DryRun::Rejected { .. }) => passed(name, format!("{kind} dry-run")),
+        Some(DryRun::Accepted { .. } | DryRun::Rejected { .. }) => passed(check, format!("{kind} dry-run")),
         // The failure itself is reported in `Plan::failed_reads`.
-        Some(DryRun::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
-        Some(DryRun::Conflict { .. } | DryRun::Exists) => unchecked(name, format!("{kind} already exists")),
+        Some(DryRun::Failed(_)) => unchecked(check, format!("{kind} could not be checked")),
+        Some(DryRun::Conflict { .. } | DryRun::Exists) => unchecked(check, format!("{kind} already exists")),
     }
 }

@@ -16,9 +16,10 @@
 use std::{borrow::Cow, collections::BTreeSet};
 
 use jiff::Timestamp;
+use serde_json::{Value, json};
 
 use super::{
-    Check, Draft, Intent, WarningCode, action_hashes,
+    Check, CheckKind, Draft, Intent, WarningCode, action_hashes,
     check::{applications, backup_volume, migration, open_ports},
     data::{
         data_place, encryption, keys,
@@ -29,6 +30,7 @@ use super::{
     },
     ending::end_of_stack,
     members::wrong_volumes,
+    objects::dry_runs::{next_pod, next_pvc},
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
     trust::access,
@@ -37,7 +39,7 @@ use crate::{
     desired::Desired,
     world::{
         observed::{
-            Observed,
+            DryRun, Observed,
             journal::{Adopted, Ending},
         },
         roster::Roster,
@@ -66,7 +68,7 @@ pub(super) struct Drafted<'a> {
     pub accepted: Cow<'a, Observed>,
     /// The planner's dry runs of new pods and PVCs. An approval covers them, but not the dry run that only checks
     /// whether a member is safe to stop.
-    pub dry_runs: Vec<Check>,
+    pub dry_runs: Vec<Value>,
 }
 
 /// Drafts the steps from the observed state to the desired state. A draft is enough to decide what else to read, or
@@ -87,12 +89,27 @@ pub(super) fn draft_for_approval<'a>(
     let accepted = restored::forget_members_with_adopted_pvcs(desired, observed, &pvcs);
     let accepted = addresses::with_corrected_peer_urls(desired, accepted);
     let mut plan = plan_for_intent(desired, &accepted, intent, &pvcs, now);
-    let is_dry_run = |check: &&Check| Check::DRY_RUNS.contains(&check.name.as_str());
-    let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
+    let dry_runs =
+        plan.checks.iter().filter_map(|check| approved_dry_run(check, desired, &accepted)).collect();
     check(&mut plan, desired, observed, intent, now);
     keys::hide_names_unless_requested(&mut plan, intent);
     revoking::postpone_blocked_restarts(&mut plan, desired);
     Drafted { plan, accepted, dry_runs }
+}
+
+/// If `check` is the dry run of a new pod or PVC, returns its outcome and the warnings of admission control. The
+/// response body is left out, because the reviewer never sees it and webhooks can make arbitrary changes to pods.
+fn approved_dry_run(check: &Check, desired: &Desired, observed: &Observed) -> Option<Value> {
+    let object = match check.kind {
+        CheckKind::Pod => next_pod(desired, &observed.live),
+        CheckKind::Pvc => next_pvc(desired, &observed.live),
+        _ => return None,
+    };
+    let warnings = match object.and_then(|object| observed.dry_runs.get(&object.key)) {
+        Some(DryRun::Accepted { warnings, .. }) => warnings.as_slice(),
+        _ => &[],
+    };
+    Some(json!([check.kind, check.outcome, warnings]))
 }
 
 /// Runs the checks that apply to every plan.

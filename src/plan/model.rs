@@ -4,6 +4,7 @@ pub mod admission_help;
 pub mod allowances;
 pub mod blocked;
 pub mod change;
+pub mod check;
 pub mod code;
 pub mod command;
 pub mod context;

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Check, CheckOutcome, Confidence, Draft, model::blocked::NOBODY_ASKED};
+use super::{Check, CheckKind, CheckOutcome, Confidence, Draft, model::blocked::NOBODY_ASKED};
 
 /// The recording that an offline plan was made from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -24,7 +24,7 @@ pub struct Against {
 pub(super) fn mark_unverified(plan: &mut Draft, against: &Against) {
     plan.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
     if !plan.changes.is_empty() {
-        plan.checks.push(Check::new("admission", CheckOutcome::Unchecked, NOBODY_ASKED));
+        plan.checks.push(Check::new(CheckKind::Admission, CheckOutcome::Unchecked, NOBODY_ASKED));
     }
     plan.against = Some(against.clone());
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Check, Draft, Ending, Intent, Restore, Warning, WarningCode, applications,
+    CheckKind, Draft, Ending, Intent, Restore, Warning, WarningCode, applications,
     check::{self, migration},
     data::{encryption, restore::rebuild, retention, vanished},
     deletes,
@@ -257,7 +257,7 @@ pub(crate) fn missing_reads(
         (Metrics, is_unhealthy && !stops.peer_connections && !done.contains(&PeerConnections)),
         (ReleaseBeforeAdoption, intent.end == Some(Ending::Release) && has_foreign_pods(&observed.live)),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
-        (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.name == Check::SNAPSHOT)),
+        (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.kind == CheckKind::Snapshot)),
         (
             SnapshotsThoroughly,
             depends_on_snapshots && plan.is_applicable() && live.snapshots.unread.is_some(),

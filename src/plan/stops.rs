@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{
-    Action, Blocked, Check, CheckOutcome, Code, Draft, Fact, RestartReason, Step, Wait, Warning, WarningCode,
-    model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::mismatch,
+    Action, Blocked, Check, CheckKind, CheckOutcome, Code, Draft, Fact, RestartReason, Step, Wait, Warning,
+    WarningCode, model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::mismatch,
 };
 use crate::{
     desired::{Desired, Names, ORDINALS},
@@ -284,7 +284,7 @@ pub(super) fn check(
 
     if roster.seems_healthy_but_unreachable() {
         plan.checks.push(Check::new(
-            Check::QUORUM,
+            CheckKind::Quorum,
             CheckOutcome::Unchecked,
             "this tool cannot reach enough members",
         ));
@@ -292,8 +292,7 @@ pub(super) fn check(
         let hidden = peer_connections::why_logs_hide_failures(&observed.live, &names.stateful_set());
         plan.checks.extend(peer_connectivity_check(roster, hidden));
     }
-    let [pod_check_name, _] = Check::DRY_RUNS;
-    let has_pod_check = plan.checks.iter().any(|check| check.name == pod_check_name);
+    let has_pod_check = plan.checks.iter().any(|check| check.kind == CheckKind::Pod);
     if !has_pod_check && let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod()) {
         plan.checks.push(admission_check(dry_run, observed.live.pod(&stop.name)));
     }
@@ -486,7 +485,7 @@ fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -
     } else {
         (CheckOutcome::Pass, "links between members".to_owned())
     };
-    Some(Check::new("links", outcome, detail))
+    Some(Check::new(CheckKind::PeerConnections, outcome, detail))
 }
 
 /// If we have no connection metrics for one of the responding voters, returns the reason.
@@ -515,7 +514,7 @@ fn admission_check(dry_run: Option<&DryRun>, current_pod: Option<&Pod>) -> Check
         Admission::Refused(_) => (CheckOutcome::Fail, "Pod refused"),
         Admission::Unknown(reason) => (CheckOutcome::Unchecked, reason),
     };
-    Check::new("new pods", outcome, detail)
+    Check::new(CheckKind::NewPods, outcome, detail)
 }
 
 #[cfg(test)]

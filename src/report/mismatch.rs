@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::unfinished::describe_requested_operations;
 use crate::{
-    plan::{Change, Check, Digest, FieldChange, Part, Plan, Verb},
+    plan::{Change, CheckKind, Digest, FieldChange, Part, Plan, Verb},
     value::{
         member::{Member, Role},
         object::ObjectKey,
@@ -224,16 +224,12 @@ fn describe_member(Member { id, name, role, .. }: &Member) -> String {
 }
 
 fn diff_checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let shown = |plan: &Plan, name: &str| {
-        let check = plan.checks.iter().find(|check| check.name == name);
+    let shown = |plan: &Plan, kind: &CheckKind| {
+        let check = plan.checks.iter().find(|check| check.kind == *kind);
         check.map_or_else(|| "not checked".to_owned(), |check| check.detail.text())
     };
-    let dry_runs = Check::DRY_RUNS.into_iter().filter_map(|name| {
-        diff_value(
-            format!("dry run of a {}", Check::display_name(name)),
-            shown(approved, name),
-            shown(now, name),
-        )
+    let dry_runs = CheckKind::DRY_RUNS.iter().filter_map(|kind| {
+        diff_value(format!("dry run of a {}", kind.display_name()), shown(approved, kind), shown(now, kind))
     });
     let rollback = |plan: &Plan| if plan.promises_rollback() { "yes" } else { "no" };
     dry_runs

@@ -4,7 +4,7 @@
 use std::assert_matches;
 
 use etcdctl_stack::{
-    plan::{CheckOutcome, Ending, Intent, Remedy, remedy},
+    plan::{CheckKind, CheckOutcome, Ending, Intent, Remedy, remedy},
     report::{Outcome, Report},
 };
 
@@ -88,8 +88,13 @@ fn advice_names_the_cause_while_the_stack_file_is_unchanged() {
 #[test]
 fn class_without_a_provisioner_fails_its_check_until_the_provisioner_is_installed() {
     let world = stuck(NO_PROVISIONER);
-    let check =
-        world.plan().into_draft().checks.into_iter().find(|check| check.name == "storage_class").unwrap();
+    let check = world
+        .plan()
+        .into_draft()
+        .checks
+        .into_iter()
+        .find(|check| check.kind == CheckKind::StorageClass)
+        .unwrap();
     assert_eq!(check.outcome, CheckOutcome::Fail);
     let uid = world.read().pvcs[&0].uid.clone();
     world.state.borrow_mut().platform.as_mut().unwrap().has_add_on = true;

@@ -9,8 +9,8 @@ use etcdctl_stack::{
         render::{self, About, Detail, Limit, Links, PlanWithStatus, Unit, View},
     },
     plan::{
-        AccessChange, Blocked, Change, ChangeSource, Check, CheckOutcome, Code, Cost, Digest, Draft, Fact,
-        FieldChange, Foreign, Step, Subject, WarningCode,
+        AccessChange, Blocked, Change, ChangeSource, Check, CheckKind, CheckOutcome, Code, Cost, Digest,
+        Draft, Fact, FieldChange, Foreign, Step, Subject, WarningCode,
     },
     report::Unfinished,
     review::comment::{self, Marker, Part, State},
@@ -212,7 +212,7 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     plan.access.extend((0..shape.objects).map(|_| user()));
     let outcomes = [CheckOutcome::Pass, CheckOutcome::Fail, CheckOutcome::Unchecked];
     plan.checks.extend(outcomes.map(|outcome| Check {
-        name: texts.next(),
+        kind: CheckKind::Other(texts.next()),
         outcome,
         detail: texts.next().into(),
     }));

@@ -7,8 +7,8 @@ use etcdctl_stack::{
         render::{self, Limit, Links, PlanWithStatus},
     },
     plan::{
-        Action, Against, Blocked, Change, ChangeSource, Check, CheckOutcome, Confidence, Cost, Draft, Fact,
-        FieldChange, Foreign, Step, Verb,
+        Action, Against, Blocked, Change, ChangeSource, Check, CheckKind, CheckOutcome, Confidence, Cost,
+        Draft, Fact, FieldChange, Foreign, Step, Verb,
     },
     report::Unfinished,
     review::comment::{self, Body, CiRun, Marker, Missing, Note, Part, State, What},
@@ -95,8 +95,8 @@ fn shrink() -> Draft {
     let restarts = worlds::restart().steps;
     plan.steps.extend(restarts);
     plan.checks = vec![
-        Check { name: "rights".into(), outcome: CheckOutcome::Pass, detail: "31 permissions".into() },
-        Check { name: "pod".into(), outcome: CheckOutcome::Pass, detail: "Pod dry-run".into() },
+        Check { kind: CheckKind::Permissions, outcome: CheckOutcome::Pass, detail: "31 permissions".into() },
+        Check { kind: CheckKind::Pod, outcome: CheckOutcome::Pass, detail: "Pod dry-run".into() },
     ];
     plan.foreign = vec![foreign()];
     plan

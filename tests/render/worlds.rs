@@ -2,8 +2,8 @@
 
 use etcdctl_stack::{
     plan::{
-        Action, BeforeAfter, Blocked, Change, ChangeSource, Check, CheckOutcome, Code, Confidence, Cost,
-        Digest, Draft, Etcd, FieldChange, Step, Tally, Verb, WarningCode,
+        Action, BeforeAfter, Blocked, Change, ChangeSource, Check, CheckKind, CheckOutcome, Code, Confidence,
+        Cost, Digest, Draft, Etcd, FieldChange, Step, Tally, Verb, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -56,20 +56,20 @@ pub fn create() -> Draft {
             step("promote orders-2 once it is connected and has caught up", Some(3)),
         ],
         checks: vec![
-            check("rights", CheckOutcome::Pass, "31 permissions"),
+            check(CheckKind::Permissions, CheckOutcome::Pass, "31 permissions"),
             check(
-                "storage_class",
+                CheckKind::StorageClass,
                 CheckOutcome::Pass,
                 "StorageClass fast-ssd (expandable, WaitForFirstConsumer)",
             ),
-            check("nodes", CheckOutcome::Unchecked, "not allowed to list nodes"),
+            check(CheckKind::Nodes, CheckOutcome::Unchecked, "not allowed to list nodes"),
             check(
-                "pod",
+                CheckKind::Pod,
                 CheckOutcome::Unchecked,
                 "the namespace does not exist yet; this is checked again once it has been created",
             ),
             check(
-                "claim",
+                CheckKind::Pvc,
                 CheckOutcome::Unchecked,
                 "the namespace does not exist yet; this is checked again once it has been created",
             ),
@@ -306,8 +306,8 @@ pub fn field(path: &str, before: Option<Value>, after: Option<Value>) -> FieldCh
     FieldChange { path: path.into(), before, after, source: ChangeSource::Stack }
 }
 
-fn check(name: &str, outcome: CheckOutcome, detail: &str) -> Check {
-    Check { name: name.into(), outcome, detail: detail.into() }
+fn check(kind: CheckKind, outcome: CheckOutcome, detail: &str) -> Check {
+    Check { kind, outcome, detail: detail.into() }
 }
 
 pub fn step(title: &str, voters: Option<usize>) -> Step {

@@ -177,7 +177,7 @@ fn convert_check(check: &crate::plan::Check) -> Check {
         CheckOutcome::Fail => "fail",
         CheckOutcome::Unchecked => "unknown",
     };
-    Check { name: check.name.clone(), status, detail: check.detail.clone() }
+    Check { name: check.kind.clone(), status, detail: check.detail.clone() }
 }
 
 /// Returns an error for each failed read, each reason that blocks the plan, and each missing allowance.

@@ -16,7 +16,9 @@ use super::{
     volatile::{DATABASE, LEADER},
 };
 use crate::{
-    plan::{self, Against, Allowances, Check, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning},
+    plan::{
+        self, Against, Allowances, Check, CheckKind, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning,
+    },
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},
@@ -196,7 +198,7 @@ pub fn describe_etcd_state(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
     // Voters that we could not reach might still be healthy. If a quorum has just responded, most voters are healthy.
-    let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.name == plan::Check::QUORUM);
+    let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.kind == CheckKind::Quorum);
     let known = if up < quorum(voters.len()) && may_have_quorum { "known to be " } else { "" };
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
     // Members keep reporting a deleted member as their leader until they notice that it is gone.
@@ -282,11 +284,11 @@ fn with_trailing_blank_line(lines: String) -> String {
 /// Some checks are repeated for each member. Each check's name is listed only once per reason.
 pub fn open(checks: &[Check]) -> Vec<(&Message, Vec<&str>)> {
     let mut reasons: Vec<(&Message, Vec<&str>)> = Vec::new();
-    for Check { name, outcome, detail } in checks {
+    for Check { kind, outcome, detail } in checks {
         if *outcome != CheckOutcome::Unchecked {
             continue;
         }
-        let name = Check::display_name(name);
+        let name = kind.display_name();
         match reasons.iter_mut().find(|(reason, _)| *reason == detail) {
             Some((_, names)) if names.contains(&name) => {}
             Some((_, names)) => names.push(name),
@@ -408,18 +410,18 @@ pub fn apply_command(plan: &Plan, digest: &str, target: &Target, flags: Vec<Stri
 
 #[cfg(test)]
 mod tests {
-    use super::{Check, CheckOutcome, open};
+    use super::{Check, CheckKind, CheckOutcome, open};
 
     #[test]
     fn a_check_that_was_skipped_for_several_members_is_listed_once_per_reason() {
         let checks = [
-            ("nodes", "forbidden"),
-            ("nodes", "forbidden"),
-            ("volumes", "forbidden"),
-            ("nodes", "forbidden"),
-            ("nodes", "timed out"),
+            (CheckKind::Nodes, "forbidden"),
+            (CheckKind::Nodes, "forbidden"),
+            (CheckKind::Volumes, "forbidden"),
+            (CheckKind::Nodes, "forbidden"),
+            (CheckKind::Nodes, "timed out"),
         ]
-        .map(|(name, reason)| Check::new(name, CheckOutcome::Unchecked, reason));
+        .map(|(kind, reason)| Check::new(kind, CheckOutcome::Unchecked, reason));
         assert_eq!(
             open(&checks),
             [(&"forbidden".into(), vec!["nodes", "volumes"]), (&"timed out".into(), vec!["nodes"])]

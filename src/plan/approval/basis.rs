@@ -2,7 +2,8 @@
 //!
 //! The hashes cover what the reviewer saw and its inputs: the validated stack, the live and proposed objects,
 //! and the members. They leave out values that change on their own (resource versions, status, the leader) and
-//! values that depend on who runs the command and when (context names, permissions, the time).
+//! values that depend on who runs the command and when (context names, permissions, the time). They contain none of
+//! our messages, so rewording one invalidates no approval.
 
 use std::collections::BTreeMap;
 
@@ -13,13 +14,13 @@ use serde_json::{Value, json};
 use super::same_action::hashes_for_digest;
 use crate::{
     desired::Desired,
-    plan::{Action, Change, Check, Draft, Foreign, Rollback, Verb, model::change},
+    plan::{Action, Change, Draft, Foreign, Verb, model::change},
     value::{
         canonical::sha256,
         object::{Kind, ObjectKey},
         version::PLAN_SEMANTICS,
     },
-    world::observed::{DryRun, Live, Lookup, Members, Observed, Pvc, ResolvedIntent},
+    world::observed::{DryRun, Live, Lookup, Members, Observed, Pvc, ResolvedIntent, SecretFacts},
 };
 
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
@@ -50,7 +51,7 @@ pub struct Basis {
 }
 
 /// Hashes a plan, part by part. `dry_runs` are the checks of pods and PVCs that an approval covers.
-pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[Check]) -> Basis {
+pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[Value]) -> Basis {
     let imported = desired.names.imported();
     let keys = || observed.live.objects.keys();
     let affected_identities =
@@ -79,7 +80,8 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
         steps: sha256(&json!({
             "actions": hashes_for_digest(plan, &observed.live),
             "goes": affected_identities.collect::<Vec<_>>(),
-            "dry_runs": approved_checks(plan, dry_runs),
+            "dry_runs": dry_runs,
+            "rollback": plan.rollback.filter(|rollback| rollback.is_promised()),
         })),
     }
 }
@@ -97,7 +99,7 @@ fn object_input(plan: &Draft, observed: &Observed, key: &ObjectKey) -> Value {
         "uid": object.and_then(|object| object.uid()),
         "live": object.map(|object| change::stable(&object.body)),
         "proposed": dry_run.map(dry_run_input),
-        "secret": observed.live.secrets.get(key),
+        "secret": observed.live.secrets.get(key).map(secret_input),
     })
 }
 
@@ -131,6 +133,7 @@ fn operations_input(resolved_intent: &ResolvedIntent, live: &Live) -> Value {
     let last = runs.filter(|run| run.finished_at.is_some()).map(|run| run.started_at).next();
     let since = if resolved_intent.restart.is_empty() { None } else { last };
     value["restart"] = json!([resolved_intent.restart.keys().collect::<Vec<_>>(), since]);
+    value["repairs"] = json!(Vec::from_iter(resolved_intent.repairs.keys()));
     // The snapshot may have a different path on another machine.
     for pointer in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
         value.pointer_mut(pointer).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
@@ -218,12 +221,13 @@ fn cluster_identity(observed: &Observed) -> Value {
     }
 }
 
-/// Returns the results of the pod and PVC dry runs, as the plan shows them, and any announcement of a rollback. The
-/// response bodies are left out, because the reviewer never sees them and webhooks can make arbitrary changes to pods.
-fn approved_checks(plan: &Draft, dry_runs: &[Check]) -> Vec<Value> {
-    let promise = plan.rollback.filter(|rollback| rollback.is_promised());
-    let shown = dry_runs.iter().cloned().chain(promise.map(Rollback::to_check));
-    shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
+/// Returns the facts about a Secret. Of a part that cannot be read, only that fact is kept.
+fn secret_input(facts: &SecretFacts) -> Value {
+    let mut value = json!(facts);
+    for pointer in ["/certificate/Err", "/clients/Err"] {
+        value.pointer_mut(pointer).map(Value::take);
+    }
+    value
 }
 
 fn dry_run_input(dry_run: &DryRun) -> Value {
@@ -237,7 +241,7 @@ fn dry_run_input(dry_run: &DryRun) -> Value {
         DryRun::Exists => json!("exists"),
         DryRun::Rejected { message, fields } => json!({ "rejected": message, "fields": fields }),
         DryRun::NamespaceMissing => json!("namespace missing"),
-        DryRun::Failed(reason) => json!({ "failed": reason }),
+        DryRun::Failed(_) => json!("failed"),
     }
 }
 

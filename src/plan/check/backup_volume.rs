@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::placement::rejection_reason;
 use crate::{
     desired::Desired,
-    plan::{Check, CheckOutcome, Draft, Intent, Step, WarningCode, model::blocked::NOBODY_ASKED},
+    plan::{Check, CheckKind, CheckOutcome, Draft, Intent, Step, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
         observed::{Live, Lookup, Node, Volume},
         rules::placement::selects_node,
@@ -40,11 +40,11 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
     match mounting {
         Mounting::Possible => {}
         Mounting::Unknown(why) => {
-            plan.checks.push(Check::new(Check::BACKUP_PVC, CheckOutcome::Unchecked, why))
+            plan.checks.push(Check::new(CheckKind::BackupPvc, CheckOutcome::Unchecked, why))
         }
         Mounting::Impossible(why) => {
             plan.checks.push(Check::new(
-                Check::BACKUP_PVC,
+                CheckKind::BackupPvc,
                 CheckOutcome::Fail,
                 format!("no node can mount PVC {pvc}"),
             ));

@@ -2,7 +2,7 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, CheckOutcome, Code, model::blocked::NOBODY_ASKED},
+    plan::{Blocked, Check, CheckKind, CheckOutcome, Code, model::blocked::NOBODY_ASKED},
     value::quantity::join_with_and,
     world::observed::Permission,
 };
@@ -10,12 +10,12 @@ use crate::{
 /// Checks the required permissions. A permission that several objects need is counted once.
 pub fn check_permissions(required: &[Permission]) -> Checked {
     if required.is_empty() {
-        return unchecked("rights", NOBODY_ASKED);
+        return unchecked(CheckKind::Permissions, NOBODY_ASKED);
     }
     let all = distinct(required);
     let missing: Vec<&Permission> = all.iter().copied().filter(|permission| !permission.allowed).collect();
     if missing.is_empty() {
-        return passed("rights", format!("{} permissions", all.len()));
+        return passed(CheckKind::Permissions, format!("{} permissions", all.len()));
     }
     let share = format!("{} of {} permissions", missing.len(), all.len());
     let are = if missing.len() == 1 { "is" } else { "are" };
@@ -23,7 +23,7 @@ pub fn check_permissions(required: &[Permission]) -> Checked {
     let has_guard = all.iter().any(|permission| permission.resource == "roles");
     let blocked =
         Blocked::because(Code::MissingPermissions, reason, missing_permissions_help(&missing, has_guard));
-    (Check::new("rights", CheckOutcome::Fail, format!("{share} missing")), Some(blocked))
+    (Check::new(CheckKind::Permissions, CheckOutcome::Fail, format!("{share} missing")), Some(blocked))
 }
 
 /// Formats permissions as in `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.

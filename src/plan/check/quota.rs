@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{
     plan::{
-        Action, Blocked, Check, CheckOutcome, Code,
+        Action, Blocked, Check, CheckKind, CheckOutcome, Code,
         compare::memory_limit_advice,
         members::procedures::Moved,
         model::context::PlanContext,
@@ -34,7 +34,7 @@ pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check,
     }
     let quotas = match &context.observed.live.quotas {
         Lookup::Failed(reason) => {
-            return Some((Check::new("quota", CheckOutcome::Unchecked, reason), Vec::new()));
+            return Some((Check::new(CheckKind::Quota, CheckOutcome::Unchecked, reason), Vec::new()));
         }
         Lookup::Absent => return None,
         Lookup::Found(quotas) if quotas.is_empty() => return None,
@@ -44,7 +44,7 @@ pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check,
     let names: Vec<String> = quotas.iter().map(|quota| format!("`{}`", quota.name)).collect();
     let what = if names.len() == 1 { "quota" } else { "quotas" };
     let outcome = if blocked.is_empty() { CheckOutcome::Pass } else { CheckOutcome::Fail };
-    Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
+    Some((Check::new(CheckKind::Quota, outcome, format!("{what} {}", names.join(", "))), blocked))
 }
 
 /// Returns how storage use changes in each StorageClass when members are replaced. Only includes members whose new

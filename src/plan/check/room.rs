@@ -9,7 +9,10 @@ use super::{
     skipped_node_check, unchecked,
 };
 use crate::{
-    plan::{Blocked, Check, CheckOutcome, Code, Command, Warning, WarningCode, model::context::PlanContext},
+    plan::{
+        Blocked, Check, CheckKind, CheckOutcome, Code, Command, Warning, WarningCode,
+        model::context::PlanContext,
+    },
     value::message::{Message, message},
     world::{
         observed::{Lookup, Observed},
@@ -44,7 +47,7 @@ pub fn check_any_volume_is_free(context: PlanContext<'_>, replaced: &[usize]) ->
          another class",
         storage.size
     );
-    let check = Check::new(Check::VOLUMES, CheckOutcome::Fail, "no suitable free volume");
+    let check = Check::new(CheckKind::Volumes, CheckOutcome::Fail, "no suitable free volume");
     Some((check, Some(Blocked::because(Code::NoNode, reason, help))))
 }
 
@@ -71,11 +74,11 @@ pub fn check_node_for_replacement<'a>(
     }
     let reasons = match with_free_volume {
         Ok(node) if node.traits.is_none() => {
-            return unchecked(Check::NODES, NOT_RECORDED);
+            return unchecked(CheckKind::Nodes, NOT_RECORDED);
         }
         Ok(node) => {
             let detail = format!("{} could run {member}, if it has enough CPU and memory", node.name);
-            return passed(Check::NODES, detail);
+            return passed(CheckKind::Nodes, detail);
         }
         Err(reasons) => reasons,
     };
@@ -84,7 +87,7 @@ pub fn check_node_for_replacement<'a>(
             "the only free volume for {member} is the volume it uses now, so the data on that volume has \
              to be deleted first"
         );
-        return unchecked(Check::NODES, detail);
+        return unchecked(CheckKind::Nodes, detail);
     }
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP
@@ -116,7 +119,7 @@ pub fn check_any_node_accepts_pods(
     let spec = &context.desired.pod.body["spec"];
     let selects_nodes = !spec["nodeSelector"].is_null() || !spec["affinity"]["nodeAffinity"].is_null();
     if selects_nodes && nodes.iter().any(|node| node.traits.is_none()) {
-        return Some(unchecked(Check::NODES, NOT_RECORDED));
+        return Some(unchecked(CheckKind::Nodes, NOT_RECORDED));
     }
     let mut reasons = placement::Reasons::new();
     for node in nodes {
@@ -150,11 +153,11 @@ pub fn check_stranded_volume(
     let volume = match &live.volumes {
         Lookup::Found(all) => placement::stranded_volume(desired, live, all, ordinal)?,
         Lookup::Absent => return None,
-        Lookup::Failed(reason) => return Some(unchecked(Check::VOLUMES, reason)),
+        Lookup::Failed(reason) => return Some(unchecked(CheckKind::Volumes, reason)),
     };
     let new_node = if volume.is_mountable_on_new_nodes() { NewNode::Helps } else { NewNode::LacksVolume };
     if new_node == NewNode::Helps && desired.stack.placement.autoscaler {
-        return Some(unchecked(Check::NODES, autoscaler_detail(member)));
+        return Some(unchecked(CheckKind::Nodes, autoscaler_detail(member)));
     }
     let node_name = &node.name;
     let reason = format!("{member} would not start again: its volume is on {node_name}, which is {why}");
@@ -185,7 +188,7 @@ pub fn check_room_beside_members<'a>(
     if let Lookup::Failed(reason) = &live.volumes
         && (found.is_ok() || desired.stack.placement.autoscaler)
     {
-        return Some(unchecked(Check::VOLUMES, reason));
+        return Some(unchecked(CheckKind::Volumes, reason));
     }
     let reasons = found.err()?;
     let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
@@ -232,7 +235,7 @@ fn block_or_warn_unschedulable(
             "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
              autoscaler to add a node"
         )));
-        return unchecked(Check::NODES, autoscaler_detail(subject));
+        return unchecked(CheckKind::Nodes, autoscaler_detail(subject));
     }
     failed_node_check(subject, format!("no node could run {subject} again: {why}"), help, new_node)
 }
@@ -245,6 +248,6 @@ fn failed_node_check(subject: &str, reason: String, mut help: Message, new_node:
     if new_node == NewNode::Helps {
         help.push(format!(". {AUTOSCALER_HELP}"));
     }
-    let check = Check::new(Check::NODES, CheckOutcome::Fail, format!("no node can run {subject}"));
+    let check = Check::new(CheckKind::Nodes, CheckOutcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

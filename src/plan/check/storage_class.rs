@@ -2,12 +2,12 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext},
+    plan::{
+        Blocked, Check, CheckKind, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext,
+    },
     value::{command::Command, message::message},
     world::observed::{Lookup, StorageClass},
 };
-
-const NAME: &str = "storage_class";
 
 const NO_DEFAULT_CLASS: &str =
     "the cluster has no default StorageClass, and the stack file does not specify a class";
@@ -15,30 +15,32 @@ const NO_DEFAULT_CLASS: &str =
 pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>) -> Checked {
     let classes = match &context.observed.live.storage_classes {
         Lookup::Found(classes) => classes,
-        Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
-        Lookup::Failed(reason) => return unchecked(NAME, reason),
+        Lookup::Absent => {
+            return unchecked(CheckKind::StorageClass, "the cluster does not support StorageClasses");
+        }
+        Lookup::Failed(reason) => return unchecked(CheckKind::StorageClass, reason),
     };
     let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
     let wanted = context.desired.stack.storage.class.as_deref();
     if wanted == Some("") {
-        return passed(NAME, "no StorageClass, as the stack file says");
+        return passed(CheckKind::StorageClass, "no StorageClass, as the stack file says");
     }
     let Some(found) = classes.iter().find(|class| class.is_selected_by(wanted)) else {
         let missing = |name| format!("StorageClass `{name}` does not exist");
         let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
-        let check = Check::new(NAME, CheckOutcome::Fail, &reason);
+        let check = Check::new(CheckKind::StorageClass, CheckOutcome::Fail, &reason);
         let help = format!("set `storage.class` to one of: {names}");
         return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
     };
     if let Some(warning) = waiting_pvc_warning(context, found) {
         warnings.push(warning);
         let detail = format!("StorageClass {} has not provided a volume", found.name);
-        return (Check::new(NAME, CheckOutcome::Fail, detail), None);
+        return (Check::new(CheckKind::StorageClass, CheckOutcome::Fail, detail), None);
     }
     warnings.extend(provisioner_warning(context, found));
     let grows = if found.expandable { "expandable" } else { "not expandable" };
-    passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
+    passed(CheckKind::StorageClass, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
 
 /// Warns if a member's PVC is waiting for the provisioner of this class. That does not block the plan, because the

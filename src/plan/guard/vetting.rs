@@ -9,7 +9,7 @@
 
 use super::GuardContext;
 use crate::{
-    plan::{Action, Check, CheckOutcome, Cost, Plan, Scope, Step},
+    plan::{Action, Check, CheckKind, CheckOutcome, Cost, Plan, Scope, Step},
     value::{
         binding::Binds,
         certificate::Writes,
@@ -60,8 +60,8 @@ fn reject_unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &P
         return None;
     }
     let is_unknown = |check: &&Check| {
-        check.name == Check::VOLUMES && check.outcome == CheckOutcome::Unchecked
-            || check.name == Check::NODES && context.observed.live.nodes.found().is_none()
+        check.kind == CheckKind::Volumes && check.outcome == CheckOutcome::Unchecked
+            || check.kind == CheckKind::Nodes && context.observed.live.nodes.found().is_none()
     };
     let unknown = plan.checks.iter().find(is_unknown)?;
     Some(message!(

@@ -6,7 +6,9 @@
 
 use crate::{
     desired::Desired,
-    plan::{Check, Draft, Intent, approval::same_action::resumed_run, model::facts::is_scaled_to_zero},
+    plan::{
+        Check, CheckKind, Draft, Intent, approval::same_action::resumed_run, model::facts::is_scaled_to_zero,
+    },
     stack::Cloud,
     world::observed::Live,
 };
@@ -22,7 +24,7 @@ pub fn require_confirmation(plan: &mut Draft, desired: &Desired, live: &Live, in
         plan.steps.iter().filter(|step| step.saves_snapshot()).count() > desired.later_versions.len();
     let needs_snapshot =
         !plan.steps.is_empty() && !intent.skip_snapshot && intent.end.is_none() && intent.scope.is_none();
-    let has_check = plan.checks.iter().any(|check| check.name == Check::SNAPSHOT);
+    let has_check = plan.checks.iter().any(|check| check.kind == CheckKind::Snapshot);
     if needs_snapshot
         && !saves_another
         && !has_check

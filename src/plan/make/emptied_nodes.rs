@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, CheckOutcome, Command, Cost, Draft, Intent, Step, Wait, WarningCode},
+    plan::{Action, Check, CheckKind, CheckOutcome, Command, Cost, Draft, Intent, Step, Wait, WarningCode},
     value::{
         message::{Message, message},
         quantity::count,
@@ -92,7 +92,7 @@ fn unread_nodes_check(live: &Live) -> Option<Check> {
         Lookup::Failed(why) => format!("whether Karpenter manages them ({reason}), or is installed: {why}"),
         Lookup::Absent => format!("whether an autoscaler may remove them once they are empty: {reason}"),
     };
-    Some(Check::new(Check::NODES, CheckOutcome::Unchecked, detail))
+    Some(Check::new(CheckKind::Nodes, CheckOutcome::Unchecked, detail))
 }
 
 /// Returns the PVCs of the members that `step` stops. Skips PVCs that the plan deletes anyway or whose node is already
@@ -167,7 +167,7 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
             (CheckOutcome::Unchecked, format!("whether other nodes can mount {}", pvcs.join(", ")))
         }
     };
-    Check::new(Check::VOLUMES, outcome, detail)
+    Check::new(CheckKind::Volumes, outcome, detail)
 }
 
 /// Describes the risk of data loss, with the command that protects these PVCs' nodes from the autoscaler.

@@ -6,7 +6,7 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        Check, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
+        CheckKind, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
         adjust_to_live, has_settings_of, helm, plan, predict, reads, removed,
     },
     quickstart,
@@ -199,9 +199,9 @@ fn file_without_a_version_matches_members_that_run_an_earlier_default() {
     assert!(!matches("[etcd]\nlog_level = 'warn'"));
 }
 
-fn unchecked(plan: &Plan, name: &str) -> Option<String> {
+fn unchecked(plan: &Plan, kind: CheckKind) -> Option<String> {
     let check =
-        plan.checks.iter().find(|check| check.name == name && check.outcome == CheckOutcome::Unchecked)?;
+        plan.checks.iter().find(|check| check.kind == kind && check.outcome == CheckOutcome::Unchecked)?;
     Some(check.detail.text())
 }
 
@@ -220,7 +220,7 @@ fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
         scene.observed.live.saved_snapshot = found;
         let plan = scene.plan();
         let detail = format!("whether `pvc://backups/final.db` still exists: {reason}");
-        assert_eq!(unchecked(&plan, Check::SNAPSHOT), Some(detail));
+        assert_eq!(unchecked(&plan, CheckKind::Snapshot), Some(detail));
         assert!(!vouches(&plan) && scene.needs(reads::Read::SavedSnapshotThoroughly));
     }
 }
@@ -303,7 +303,7 @@ fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another(
     let unconfirmed = scene.plan();
     assert!(unconfirmed.digest.is_some());
     assert_eq!(
-        unchecked(&unconfirmed, Check::SNAPSHOT).as_deref(),
+        unchecked(&unconfirmed, CheckKind::Snapshot).as_deref(),
         Some("whether `s3://backups/a.db` still exists: refused")
     );
     assert!(scene.needs(reads::Read::SavedSnapshotThoroughly) && !saves(&scene));
@@ -313,7 +313,7 @@ fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another(
         scene.observed.live.has_snapshot = is_found;
         scene.observed.live.saved_snapshot = Some(found);
         assert_eq!(saves(&scene), !is_found);
-        assert_eq!(unchecked(&scene.plan(), Check::SNAPSHOT), None);
+        assert_eq!(unchecked(&scene.plan(), CheckKind::Snapshot), None);
         assert_eq!(scene.plan().digest, unconfirmed.digest);
     }
 }

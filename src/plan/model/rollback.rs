@@ -1,12 +1,11 @@
 //! A plan's promise to roll back its pod template, or the reason that it makes none.
 
-use super::blocked::{Check, CheckOutcome};
+use serde::Serialize;
 
-/// The name under which JSON, saved plans and digests list the promise among the checks.
-const CHECK_NAME: &str = "rollback";
+use super::check::{Check, CheckKind, CheckOutcome};
 
 /// Whether a run restores the previous pod template if a restarted member cannot start.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Rollback {
     /// The promise holds for every member that the run restarts.
     Always,
@@ -19,7 +18,7 @@ pub enum Rollback {
 }
 
 /// Why a plan that restarts members promises no rollback.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum NoRollback {
     /// The plan is an adoption, a restore, a move or a recovery.
     OtherOperation,
@@ -49,8 +48,8 @@ impl Rollback {
         !matches!(self, Rollback::Never(_))
     }
 
-    /// Returns the sentence for the plan, without its full stop. Digests and saved plans contain this text, so it must
-    /// never change.
+    /// Returns the sentence for the plan, without its full stop. Saved plans store the promise as this text. If you reword it, those
+    /// plans show their promise among the checks.
     pub fn describe(self) -> String {
         let consequence = match self {
             Rollback::Always => "the pod template is rolled back",
@@ -70,12 +69,12 @@ impl Rollback {
     /// Converts the promise to the form in which it is stored.
     pub(in crate::plan) fn to_check(self) -> Check {
         let outcome = if self.is_promised() { CheckOutcome::Pass } else { CheckOutcome::Unchecked };
-        Check::new(CHECK_NAME, outcome, self.describe())
+        Check::new(CheckKind::Rollback, outcome, self.describe())
     }
 
     /// Returns the promise that a stored check stands for, or `None` for any other check.
     pub(in crate::plan) fn from_check(check: &Check) -> Option<Self> {
-        if check.name != CHECK_NAME {
+        if check.kind != CheckKind::Rollback {
             return None;
         }
         let promises =

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         observe::Planned,
         rollback,
     },
-    plan::{self, Intent, PlanInputs, Remedy, adjust_to_live, plan},
+    plan::{self, CheckKind, Intent, PlanInputs, Remedy, adjust_to_live, plan},
     report::{
         Event, Outcome, Report,
         status::{self, ClusterStatus, Next, State},
@@ -195,7 +195,9 @@ impl User {
 
     pub fn is_rollback_promised(&self) -> bool {
         let checks = self.plan().plan.listed_checks();
-        checks.iter().any(|check| check.name == "rollback" && check.outcome == plan::CheckOutcome::Pass)
+        checks
+            .iter()
+            .any(|check| check.kind == CheckKind::Rollback && check.outcome == plan::CheckOutcome::Pass)
     }
 
     pub fn template(&self) -> Value {

@@ -2,7 +2,7 @@
 //! volume.
 
 use etcdctl_stack::{
-    plan::CheckOutcome,
+    plan::{CheckKind, CheckOutcome},
     world::observed::{Lookup, Volume},
 };
 use serde_json::{Value, json};
@@ -183,7 +183,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
     // Its own volume may be free again by then, but that is not certain.
     let emptied = Volume { emptied: true, ..volume(2, false) };
     let plan = replacing("", &with(emptied)).plan();
-    let check = plan.checks.iter().rfind(|check| check.name == "nodes").expect("one");
+    let check = plan.checks.iter().rfind(|check| check.kind == CheckKind::Nodes).expect("one");
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(
         (check.outcome, check.detail.leaked_text()),
@@ -207,7 +207,7 @@ fn class_without_a_free_volume_is_named_instead_of_the_nodes() {
     let help = "create a PersistentVolume of at least 8Gi for each member that is replaced, or set `storage.class` \
                 to another class";
     assert_eq!(plan.blocked[0].help_message().text(), help);
-    let checks = plan.checks.iter().filter(|check| check.name == "volumes");
+    let checks = plan.checks.iter().filter(|check| check.kind == CheckKind::Volumes);
     assert_eq!(checks.map(|check| check.outcome).collect::<Vec<_>>(), [CheckOutcome::Fail]);
 }
 

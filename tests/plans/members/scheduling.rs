@@ -1,7 +1,7 @@
 //! Tests the node check of restarts, with anti-affinity and with constraints that others have added.
 
 use etcdctl_stack::{
-    plan::{CheckOutcome, Remedy, remedy},
+    plan::{CheckKind, CheckOutcome, Remedy, remedy},
     world::observed::{Lookup, Volume},
 };
 use serde_json::json;
@@ -96,6 +96,8 @@ fn restart_lists_the_node_check_as_not_checked_if_nodes_cannot_be_listed() {
     world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
     let plan = world.plan();
     assert!(
-        plan.checks.iter().any(|check| check.name == "nodes" && check.outcome == CheckOutcome::Unchecked)
+        plan.checks
+            .iter()
+            .any(|check| check.kind == CheckKind::Nodes && check.outcome == CheckOutcome::Unchecked)
     );
 }

@@ -5,7 +5,7 @@ use std::assert_matches;
 
 use etcdctl_stack::{
     output::plan_file::PlanFile,
-    plan::{CheckOutcome, Plan, Remedy},
+    plan::{CheckKind, CheckOutcome, Plan, Remedy},
     report::status::{self, ClusterStatus, State},
     value::{
         certificate::{Refused, Side},
@@ -39,8 +39,8 @@ fn status(world: &World) -> ClusterStatus {
     status::of(&planned(world), &world.desired, &world.observed(), NOW)
 }
 
-fn checked(plan: &Plan, name: &str) -> (CheckOutcome, String) {
-    let check = plan.checks.iter().find(|check| check.name == name).expect("a check");
+fn checked(plan: &Plan, kind: CheckKind) -> (CheckOutcome, String) {
+    let check = plan.checks.iter().find(|check| check.kind == kind).expect("a check");
     (check.outcome, check.detail.text())
 }
 
@@ -99,7 +99,10 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
 fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
     let mut world = replacing(reporting(World::bootstrapped(), &[(1, 2)]), "orders-0");
     let doubt = "orders-1 reports no connection to orders-2, but orders-2 does not confirm the failure";
-    assert_eq!(checked(&planned(&world), "links"), (CheckOutcome::Unchecked, doubt.to_owned()));
+    assert_eq!(
+        checked(&planned(&world), CheckKind::PeerConnections),
+        (CheckOutcome::Unchecked, doubt.to_owned())
+    );
     assert_eq!(
         (status(&world).state, status(&world).notes.texts()),
         (State::Healthy, vec![doubt.to_owned()])
@@ -112,10 +115,13 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
 #[test]
 fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_metrics() {
     let mut world = replacing(reporting(World::bootstrapped(), &[(0, 1), (1, 0)]), "orders-2");
-    assert_eq!(checked(&planned(&world), "links").0, CheckOutcome::Pass);
+    assert_eq!(checked(&planned(&world), CheckKind::PeerConnections).0, CheckOutcome::Pass);
     world.etcd_state().metrics.insert("orders-1".into(), Err("404".into()));
     let unread = (CheckOutcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
-    assert_eq!((checked(&planned(&world), "links"), codes(&planned(&world))), (unread, Vec::new()));
+    assert_eq!(
+        (checked(&planned(&world), CheckKind::PeerConnections), codes(&planned(&world))),
+        (unread, Vec::new())
+    );
 }
 
 #[test]
@@ -144,7 +150,7 @@ fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_templa
         ["plan::pod_refused"]
     );
     let forbidden = with(DryRun::Failed("not allowed".into()));
-    assert_eq!(checked(&forbidden, "new pods"), (CheckOutcome::Unchecked, "not allowed".to_owned()));
+    assert_eq!(checked(&forbidden, CheckKind::NewPods), (CheckOutcome::Unchecked, "not allowed".to_owned()));
     assert!(forbidden.is_applicable() && forbidden.digest == with(DryRun::Exists).digest);
 }
 
@@ -368,6 +374,6 @@ fn peer_connections_are_not_checked_if_the_logs_cannot_show_a_partition() {
         ("log_level = 'warn'", CheckOutcome::Pass),
     ] {
         let world = replacing(reporting(World::applied(&format!("[etcd]\n{setting}\n")), &[]), "orders-2");
-        assert_eq!(checked(&planned(&world), "links").0, outcome, "{setting}");
+        assert_eq!(checked(&planned(&world), CheckKind::PeerConnections).0, outcome, "{setting}");
     }
 }

@@ -1,7 +1,7 @@
 //! Checks that a plan's pods and PVCs fit the namespace's ResourceQuotas and LimitRanges.
 
 use etcdctl_stack::{
-    plan::{CheckOutcome, Plan},
+    plan::{CheckKind, CheckOutcome, Plan},
     value::object::Object,
     world::observed::{DryRun, Lookup, Quota, Scope},
 };
@@ -32,7 +32,7 @@ pub fn with(mut world: World, amounts: &[(&str, &str, &str)]) -> World {
 fn outcome(plan: &Plan) -> Option<(CheckOutcome, &str)> {
     plan.checks
         .iter()
-        .find(|check| check.name == "quota")
+        .find(|check| check.kind == CheckKind::Quota)
         .map(|check| (check.outcome, check.detail.leaked_text()))
 }
 

@@ -10,7 +10,7 @@ use super::{
     change::{ResourceChange, Span},
 };
 use crate::{
-    plan::{Action, Against, Basis, Cost, Ending, Fact, Needs, Precondition, Wait},
+    plan::{Action, Against, Basis, CheckKind, Cost, Ending, Fact, Needs, Precondition, Wait},
     report::Unfinished,
     value::{
         key_restore::KeyChanges,
@@ -328,7 +328,8 @@ pub struct Step {
 #[derive(Serialize, JsonSchema)]
 pub struct Check {
     /// The name of the check, such as `rights`, `storage_class`, `pod`, `claim` or `nodes`.
-    pub name: String,
+    #[schemars(with = "String")]
+    pub name: CheckKind,
     /// The result; `unknown` if the check was not possible.
     #[schemars(extend("enum" = ["pass", "fail", "unknown"]))]
     pub status: &'static str,

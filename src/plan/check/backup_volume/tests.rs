@@ -45,7 +45,7 @@ fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Option<Loo
 }
 
 fn result(plan: &Plan) -> Option<(CheckOutcome, String)> {
-    let check = plan.checks.iter().find(|check| check.name == Check::BACKUP_PVC)?;
+    let check = plan.checks.iter().find(|check| check.kind == CheckKind::BackupPvc)?;
     Some((check.outcome, check.detail.text()))
 }
 

@@ -2,7 +2,7 @@
 //! data with them.
 
 use etcdctl_stack::{
-    plan::{Allowances, CheckOutcome, Ending, Flag, Plan},
+    plan::{Allowances, CheckKind, CheckOutcome, Ending, Flag, Plan},
     world::observed::{
         Lookup, ResolvedIntent, Volume,
         journal::{RestoreSource, Restored},
@@ -146,7 +146,9 @@ fn unreadable_volumes_count_as_local_under_an_autoscaler() {
     world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
     let plan = world.plan();
     assert!(
-        plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == CheckOutcome::Unchecked)
+        plan.checks
+            .iter()
+            .any(|check| check.kind == CheckKind::Volumes && check.outcome == CheckOutcome::Unchecked)
     );
     assert!(says_how_to_keep_nodes(&plan), "{:?}", plan.warnings);
     assert_eq!(plan.grants().pvcs_at_risk(), PVCS);
