@@ -1,7 +1,6 @@
 //! Implements `World` for a real cluster, using the API server and a port-forward to each member.
 //!
 //! The methods are documented on the trait. Most delegate to a client, and the longer ones are in submodules.
-//! This file also manages the run's lock, which must be renewed during long calls.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use tokio::sync::Mutex;
 
 use super::{Failure, OnVolume, World};
@@ -21,8 +20,7 @@ use crate::{
     },
     clients::{
         etcd::{self, Change, KeyWrite},
-        kubernetes::{self, BindingOutcome, Expect, Lock, Reader, Version, Writer},
-        pki::{self, Signer},
+        kubernetes::{self, BindingOutcome, Expect, Reader, Version, Writer},
         tunnel,
     },
     desired::{Names, RECEIVER, fetching, relay_pod_keys},
@@ -30,7 +28,7 @@ use crate::{
     value::{
         access::{self, SecretVersion},
         binding::{Binding, Binds},
-        certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
+        certificate::{Credentials, Handshake, Request, Side, Writes},
         key::Key,
         key_restore::KeyRestore,
         member::{Alarm, DataHash, Id, Membership, Status},
@@ -51,32 +49,19 @@ use crate::{
 };
 
 mod bucket;
+mod journal;
 mod keys;
+mod lock;
 mod members;
+mod secrets;
 mod snapshots;
 mod source;
 mod upload;
 
+use lock::HeldLock;
+pub use lock::{LOCK_SECONDS, UNRENEWED_SECONDS};
 use snapshots::refused;
 pub use source::Person;
-
-/// How long the lock stays valid without being renewed, in seconds. The next run waits
-/// this long if a run has died.
-pub const LOCK_SECONDS: u32 = 30;
-/// How many seconds a run keeps writing without a successful lock renewal. This is less than `LOCK_SECONDS`, so that
-/// the run's last call can finish before the lock expires.
-pub const UNRENEWED_SECONDS: u32 = 20;
-/// How often the lock is renewed.
-const RENEW_INTERVAL: SignedDuration = SignedDuration::from_secs(8);
-
-struct HeldLock {
-    lock: Lock,
-    /// The identity under which this run holds the lock.
-    identity: String,
-    acquired_at: Timestamp,
-    /// When the lock was acquired or last renewed.
-    renewed_at: Timestamp,
-}
 
 /// A cluster, its members, and the lock on them.
 pub struct LiveWorld {
@@ -125,12 +110,7 @@ impl LiveWorld {
             writer,
             names,
             clock,
-            lock: Mutex::new(HeldLock {
-                lock,
-                identity: identity.to_owned(),
-                acquired_at: now,
-                renewed_at: now,
-            }),
+            lock: Mutex::new(HeldLock::new(lock, identity, now)),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
@@ -139,119 +119,6 @@ impl LiveWorld {
             source_stopped_at: Mutex::default(),
             person: None,
         })
-    }
-
-    /// Releases the lock. If the release fails, the lock expires by itself.
-    pub async fn unlock(self) {
-        let HeldLock { mut lock, .. } = self.lock.into_inner();
-        if self.journal.into_inner().is_some_and(|version| version.is_migrated) {
-            lock.drop_migrated_record();
-        }
-        drop(self.writer.unlock(lock).await);
-    }
-
-    /// Reads the certificate and the private key of a CA from its Secret.
-    async fn read_ca_secret(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
-        match self.writer.pair(key).await {
-            Lookup::Found(credentials) => Ok(credentials),
-            Lookup::Absent => Err(refused(format!("`{key}` does not exist"))),
-            Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
-        }
-    }
-
-    /// Reads the password in a Secret. Refuses if the Secret no longer has the version that the plan saw.
-    async fn read_password_secret(
-        &self,
-        secret: &str,
-        version: Option<&SecretVersion>,
-    ) -> Result<String, Failure> {
-        let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
-        match self.reader.password(&key).await {
-            Lookup::Found((facts, Some(password))) if Some(&facts.secret) == version => Ok(password),
-            Lookup::Found(_) => Err(refused(format!("`{key}` has changed since the plan was made"))),
-            Lookup::Absent => Err(refused(format!("`{key}` does not exist"))),
-            Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
-        }
-    }
-
-    /// Runs `work`, which may take long, and calls `hold` every two seconds meanwhile. If `hold` fails, the work is
-    /// dropped and that failure is returned.
-    async fn with_keepalive<T>(
-        &self,
-        hold: impl AsyncFn() -> Result<(), Failure>,
-        work: impl Future<Output = Result<T, Failure>>,
-    ) -> Result<T, Failure> {
-        let hold = async {
-            loop {
-                tokio::time::sleep(Duration::from_secs(2)).await;
-                if let Err(failure) = hold().await {
-                    return failure;
-                }
-            }
-        };
-        tokio::select! {
-            done = work => done,
-            failure = hold => Err(failure),
-        }
-    }
-
-    /// Runs long work that changes nothing in the cluster, such as the transfer of a snapshot, and renews the lock
-    /// meanwhile.
-    ///
-    /// Such work is harmless without the lock. So it continues while the lock cannot be renewed, and only ends early
-    /// if another run has taken the lock. The next write needs the lock again.
-    async fn while_renewing_lock<T>(
-        &self,
-        work: impl Future<Output = Result<T, Failure>>,
-    ) -> Result<T, Failure> {
-        self.with_keepalive(async || self.renew_lock().await.map(drop), work).await
-    }
-
-    /// Fails unless this run may write.
-    async fn require_lock(&self) -> Result<(), Failure> {
-        self.hold_lock().await.map_err(Failure::into_lock_loss)
-    }
-
-    /// Says who has taken the lock. If that run has already released the lock, the journal names the run.
-    async fn describe_takeover(&self, held: &HeldLock) -> String {
-        let other = match self.reader.lease(&self.names).await {
-            Lookup::Found(holder) => Some(holder.identity),
-            Lookup::Absent | Lookup::Failed(_) => {
-                let journal = self.reader.journal(&self.names).await.ok();
-                let last = journal.as_ref().and_then(|journal| journal.found()?.0.run.as_ref());
-                last.filter(|run| run.who != held.identity && run.started_at > held.acquired_at)
-                    .map(|run| run.who.clone())
-            }
-        };
-        match other {
-            Some(other) => format!("another run has taken over: {other}"),
-            None => "someone else has taken or deleted it".to_owned(),
-        }
-    }
-
-    /// Renews the lock if that is due, and fails if another run has taken the lock.
-    ///
-    /// Returns `None` if the run can keep writing. If the renewal fails and the last successful renewal is at least
-    /// `UNRENEWED_SECONDS` old, returns the error in `Some`.
-    async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
-        let mut held = self.lock.lock().await;
-        let now = self.now();
-        if now.duration_since(held.renewed_at) < RENEW_INTERVAL {
-            return Ok(None);
-        }
-        match self.writer.renew(&mut held.lock, now).await {
-            Ok(()) => {
-                held.renewed_at = now;
-                Ok(None)
-            }
-            Err(error) if error.is_stale() => Err(Failure::LockLost(self.describe_takeover(&held).await)),
-            // Tolerate a busy API server while the lock is still valid. Read the clock again, because the failed
-            // request may have been slow.
-            Err(error) => {
-                let valid = SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS));
-                Ok((self.now().duration_since(held.renewed_at) >= valid).then_some(error))
-            }
-        }
     }
 }
 
@@ -442,45 +309,7 @@ impl World for LiveWorld {
         writes: Writes,
         take: &[Conflict],
     ) -> Result<(), Failure> {
-        // Call `claim_secret` before signing anything, so that the write only succeeds at the version read
-        // here.
-        let claimed = self.writer.claim_secret(object, uid).await?;
-        if writes == Writes::First && claimed.holds_a_certificate {
-            return Ok(());
-        }
-        // Normally this CA signs the certificate. If the request is for a CA, this CA is copied instead.
-        let named_ca = match ca {
-            Some(key) => Some(self.read_ca_secret(key).await?),
-            None => None,
-        };
-        let signer = match (writes, named_ca) {
-            (Writes::ByNext, Some(ca)) if request.usage != Usage::Ca => Signer::ByNext(ca),
-            (_, Some(ca)) if request.usage != Usage::Ca => Signer::Ca(ca),
-            (Writes::First, copied) => Signer::Itself(copied),
-            (Writes::Next, copied) => Signer::Next(self.read_ca_secret(&object.key).await?, copied),
-            (Writes::TakesOver, _) => Signer::TakesOver(self.read_ca_secret(&object.key).await?),
-            (Writes::Another | Writes::ByNext, copied) => {
-                Signer::Again(self.read_ca_secret(&object.key).await?, copied)
-            }
-        };
-        let issued = pki::certify(request, signer, self.now())
-            .map_err(|error| refused(format!("cannot issue `{}`: {error}", request.subject)))?;
-        let Some(Credentials { ca_pem, certificate_pem, key_pem, next }) = issued else { return Ok(()) };
-        if request.usage == Usage::Client && self.names.is_application_secret(&object.key) {
-            let facts = pki::facts(certificate_pem.as_bytes(), None, Some(ca_pem.as_bytes())).ok();
-            let certificate = facts.and_then(|facts| ClientCertificate::issued(&object.key.name, &facts));
-            self.record_certificates(certificate.as_slice()).await?;
-        }
-        let next = next.map(|next| [("next.crt", next.certificate_pem), ("next.key", next.key_pem)]);
-        let values = [("ca.crt", ca_pem), ("tls.crt", certificate_pem), ("tls.key", key_pem)]
-            .into_iter()
-            .chain(next.into_iter().flatten())
-            .map(|(key, value)| (key.to_owned(), value.into_bytes()));
-        self.writer.put_secret(object, values.collect(), &claimed, take).await?;
-        // Drop the cached operator certificate, in case it was just renewed.
-        *self.credentials.lock().await = None;
-        self.members.lock().await.clear();
-        Ok(())
+        self.issue_certificate(object, request, ca, uid, writes, take).await
     }
 
     async fn record_certificates(&self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
@@ -674,33 +503,11 @@ impl World for LiveWorld {
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {
-        let (journal, version) = match self.reader.whole_journal(&self.names).await? {
-            Lookup::Found((journal, version)) => (journal, Some(version)),
-            Lookup::Absent => (Journal::default(), None),
-            Lookup::Failed(reason) => return Err(refused(reason)),
-        };
-        *self.journal.lock().await = version;
-        Ok(journal)
+        self.read_journal().await
     }
 
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
-        let mut version = self.journal.lock().await;
-        let new_version = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
-            // The response to our last write may have been lost. We hold the lock, so if the journal already
-            // has the intended content, we wrote it.
-            Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
-                Lookup::Found((stored, new_version)) if stored == *journal => new_version,
-                _ => {
-                    return Err(Failure::Stale(format!(
-                        "`{}` was written by another run",
-                        self.names.journal()
-                    )));
-                }
-            },
-            written => written?,
-        };
-        *version = Some(new_version);
-        Ok(())
+        self.replace_journal(journal).await
     }
 
     async fn hold_lock(&self) -> Result<(), Failure> {
