@@ -39,9 +39,12 @@ use crate::{
     },
 };
 
-mod reasons;
+mod bootstrap;
+mod cluster;
+mod lost_data;
+mod member_list;
 
-pub use reasons::lost_data_warnings;
+pub use lost_data::lost_data_warnings;
 
 /// The result of determining the members' state.
 pub enum MemberState {
@@ -88,7 +91,7 @@ pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapsh
         // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..base };
         return MemberState::known_unless_blocked(
-            reasons::bootstrap_blockers(context, |pvc| restore::lacks_active_data(live, pvc)),
+            bootstrap::bootstrap_blockers(context, |pvc| restore::lacks_active_data(live, pvc)),
             state,
         );
     };
@@ -98,27 +101,27 @@ pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapsh
     }
     let state = bootstrapped_state(context, &comparison.template, outlived, base);
     let mut blocked = Vec::new();
-    blocked.extend(reasons::block_if_cluster_id_differs(roster, id));
+    blocked.extend(cluster::block_if_cluster_id_differs(roster, id));
     blocked.extend(lost_in_pods::check_quorum_recoverable(context));
     blocked.extend(restore::recovery_advice(context));
-    blocked.extend(reasons::block_if_member_count_unknown(context, id, &state));
-    blocked.extend(reasons::block_if_restart_loses_data(context, &state));
+    blocked.extend(cluster::block_if_member_count_unknown(context, id, &state));
+    blocked.extend(lost_data::block_if_restart_loses_data(context, &state));
     if !blocked.is_empty() {
         return MemberState::Blocked(blocked);
     }
-    blocked.extend(reasons::unknown_member_blockers(context));
-    blocked.extend(reasons::lost_pvc_blockers(context, &state));
-    blocked.extend(reasons::logged_data_loss_blockers(roster, &state));
-    blocked.extend(reasons::invalid_membership_blockers(context, &state));
+    blocked.extend(member_list::unknown_member_blockers(context));
+    blocked.extend(lost_data::lost_pvc_blockers(context, &state));
+    blocked.extend(lost_data::logged_data_loss_blockers(roster, &state));
+    blocked.extend(member_list::invalid_membership_blockers(context, &state));
     blocked.extend(volumes::size_change_blockers(context, &state));
     // Report a lost quorum only if no move could help, or if the plan is blocked anyway.
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
-            Members::Read(etcd_state) => blocked.push(reasons::no_quorum_reason(context, etcd_state)),
+            Members::Read(etcd_state) => blocked.push(cluster::no_quorum_reason(context, etcd_state)),
             Members::NotRunning
                 if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
-            Members::NotRunning => blocked.push(reasons::no_pods_reason(desired, &state, id)),
+            Members::NotRunning => blocked.push(cluster::no_pods_reason(desired, &state, id)),
             // The failed read is reported elsewhere.
             Members::Failed(_) if blocked.is_empty() => return MemberState::Unknown,
             Members::Failed(_) => {}
@@ -218,7 +221,7 @@ fn bootstrapped_state(
             .and_then(|set| current_revision(&observed.live, set));
         state.rollout.grows_first = volumes::members_to_expand_first(context, &state, live_revision);
     }
-    State { lost: reasons::dispensable_lost_voters(context, &state), ..state }
+    State { lost: lost_data::dispensable_lost_voters(context, &state), ..state }
 }
 
 /// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
