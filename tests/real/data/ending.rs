@@ -95,7 +95,8 @@ fn soak_destroy_leaves_other_stacks_and_objects_in_the_namespace_untouched() {
 fn what_the_file_no_longer_names_goes(place: &Place) {
     place.write("[cluster]\nmembers = 1\n[disruption]\nbudget = \"off\"\n");
     place.is_blocked_by("plan::needs_delete", &[]);
-    place.tool("apply", &["--auto-approve", "--allow-delete", "Secret/ends-app"]).expect(0);
+    // Revoking the client's certificate restarts the only member.
+    place.apply(&["--allow-delete", "Secret/ends-app", "--allow-downtime"]);
     let gone = ["secret/ends-app", "poddisruptionbudget/ends"];
     assert!(gone.iter().all(|object| place.kubectl(&["get", object]).code == 1));
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
