@@ -231,17 +231,14 @@ fn restarted_ordinal(Moved { before, step, .. }: &Moved) -> Option<usize> {
 
 /// Builds the result of the node check when the nodes could not be listed.
 fn skipped_node_check(context: PlanContext<'_>) -> Check {
-    let detail = match &context.observed.live.nodes {
-        Lookup::Failed(reason) => reason,
-        _ => "not allowed to list nodes",
-    };
+    let detail = context.observed.live.nodes.known().err().unwrap_or("not allowed to list nodes");
     Check::new(CheckKind::Nodes, CheckOutcome::Unchecked, detail)
 }
 
 /// Checks that enough nodes accept the members' pods.
 fn check_node_count(context: PlanContext<'_>) -> Check {
     let PlanContext { desired, observed, .. } = context;
-    let Lookup::Found(nodes) = &observed.live.nodes else {
+    let Some(nodes) = observed.live.nodes.found() else {
         return skipped_node_check(context);
     };
     let usable = nodes.iter().filter(|node| placement::rejection_reason(desired, node).is_none()).count();
@@ -270,12 +267,9 @@ fn check_node_count(context: PlanContext<'_>) -> Check {
 /// no member is added and no volume is free. The checks of replacements then decide whether that matters.
 fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     let PlanContext { desired, observed, .. } = context;
-    let volumes = match &observed.live.volumes {
-        Lookup::Found(volumes) if placement::are_statically_provisioned(volumes) => volumes,
-        Lookup::Found(_) | Lookup::Absent => return None,
-        Lookup::Failed(reason) => {
-            return Some(Check::new(CheckKind::Volumes, CheckOutcome::Unchecked, reason));
-        }
+    let volumes = match observed.live.volumes.known() {
+        Ok(volumes) => volumes.filter(|volumes| placement::are_statically_provisioned(volumes))?,
+        Err(reason) => return Some(Check::new(CheckKind::Volumes, CheckOutcome::Unchecked, reason)),
     };
     let pvcs = observed.live.pvcs.found().map_or(0, Vec::len);
     let new = usize::from(desired.stack.members).saturating_sub(pvcs);

@@ -26,5 +26,9 @@ pub(super) fn mark_unverified(plan: &mut Draft, against: &Against) {
     if !plan.changes.is_empty() {
         plan.checks.push(Check::new(CheckKind::Admission, CheckOutcome::Unchecked, NOBODY_ASKED));
     }
+    // A recording never has the PersistentVolumes. That is only worth saying if data may depend on them.
+    if plan.pvcs_on_emptied_nodes().is_empty() {
+        plan.checks.retain(|check| check.kind != CheckKind::Volumes);
+    }
     plan.against = Some(against.clone());
 }

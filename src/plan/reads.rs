@@ -21,7 +21,7 @@ use crate::{
     desired::{Desired, STACK_LABEL},
     value::{certificate::Side, object::Kind},
     world::{
-        observed::{Live, Members, Observed, Pod},
+        observed::{Fetched, Live, Members, Observed, Pod},
         rules::{peer_connections, placement::may_karpenter_manage_unread_nodes},
     },
 };
@@ -310,7 +310,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
     let mut reads = select_reads([
         (Slices, has_service),
-        (Policies, has_service && observed.live.network.policies.is_absent()),
+        (Policies, has_service && observed.live.network.policies == Fetched::NotRead),
         (Rejections, has_service && desired.uses_tls()),
         (Snapshots, is_streamer_unavailable && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),

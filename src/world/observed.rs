@@ -1,6 +1,6 @@
 //! Plain data types for the observed state of a stack.
 //!
-//! [`Lookup`] distinguishes a failed read from an object that does not exist. These types hold no Secret values,
+//! [`Lookup`] and [`Fetched`] distinguish what is unknown from what does not exist. These types hold no Secret values,
 //! only key names and the [`Facts`] of certificates.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +34,7 @@ mod identity_mismatch;
 mod inventory;
 mod jobs;
 pub mod journal;
+mod lookup;
 mod members;
 mod neighbours;
 mod network;
@@ -61,6 +62,7 @@ pub use inventory::Inventory;
 pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
 pub use journal::{Journal, ResolvedIntent};
+pub use lookup::{Fetched, Lookup};
 pub use members::{EtcdState, Members};
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
@@ -75,42 +77,6 @@ pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
 pub(crate) use volume_record::VolumeRecord;
-
-/// The result of reading something that may not exist.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Lookup<T> {
-    /// The value was read.
-    Found(T),
-    /// The server reported that the value does not exist.
-    Absent,
-    /// The read failed, so the value may or may not exist. Holds the error message for the user.
-    Failed(String),
-}
-
-impl<T> Lookup<T> {
-    /// The value, if it was found.
-    pub fn found(&self) -> Option<&T> {
-        match self {
-            Lookup::Found(value) => Some(value),
-            Lookup::Absent | Lookup::Failed(_) => None,
-        }
-    }
-
-    /// Whether the value is known not to exist. False if the read failed.
-    pub fn is_absent(&self) -> bool {
-        matches!(self, Lookup::Absent)
-    }
-
-    /// Transforms a found value, leaving `Absent` and `Failed` unchanged.
-    pub fn map<U>(self, transform: impl FnOnce(T) -> U) -> Lookup<U> {
-        match self {
-            Lookup::Found(value) => Lookup::Found(transform(value)),
-            Lookup::Absent => Lookup::Absent,
-            Lookup::Failed(reason) => Lookup::Failed(reason),
-        }
-    }
-}
 
 /// The Kubernetes cluster that was read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,21 +106,21 @@ pub struct Live {
     pub pods: Lookup<Vec<Pod>>,
     /// The current and past pod templates of the stack's StatefulSets, if we have permission to list them. Do not
     /// display them: values set by other tools may be secret.
-    pub revisions: Lookup<Vec<Revision>>,
+    pub revisions: Fetched<Vec<Revision>>,
     /// The PVCs whose names the StatefulSet would use, sorted by name.
     #[serde(rename = "claims")]
     pub pvcs: Lookup<Vec<Pvc>>,
     /// The StorageClasses of the cluster.
-    pub storage_classes: Lookup<Vec<StorageClass>>,
+    pub storage_classes: Fetched<Vec<StorageClass>>,
     /// The nodes, if we are allowed to list them.
-    pub nodes: Lookup<Vec<Node>>,
-    /// Whether the API server serves Karpenter's API group. Only queried if the nodes cannot be listed, and `Absent`
-    /// otherwise. Not serialized.
-    #[serde(skip, default = "absent")]
-    pub karpenter_api: Lookup<()>,
+    pub nodes: Fetched<Vec<Node>>,
+    /// Whether the API server serves Karpenter's API group. Only read if the nodes cannot be listed. Not
+    /// serialized.
+    #[serde(skip)]
+    pub karpenter_api: Fetched<()>,
     /// The PersistentVolumes of the members' StorageClass, or `Absent` if they are dynamically provisioned. Only
     /// read if members need new volumes.
-    pub volumes: Lookup<Vec<Volume>>,
+    pub volumes: Fetched<Vec<Volume>>,
     /// The volumes that are known to be of the type `hostPath`, by name. They often have no node affinity. Not
     /// serialized.
     #[serde(skip)]
@@ -163,8 +129,8 @@ pub struct Live {
     #[serde(skip)]
     pub provisioners: BTreeMap<String, String>,
     /// The quotas of the namespace, if we are allowed to list them.
-    pub quotas: Lookup<Vec<Quota>>,
-    /// Every permission that was checked, and whether we have it.
+    pub quotas: Fetched<Vec<Quota>>,
+    /// Every permission that was checked, and whether we have it. Empty until they are checked.
     pub rights: Vec<Permission>,
     /// What earlier runs recorded.
     pub journal: Lookup<Journal>,
@@ -175,9 +141,9 @@ pub struct Live {
     /// Whether this machine has the complete snapshot that the last run saved. Can also be true if the snapshot is in a
     /// bucket or on a PVC that could not be read.
     pub has_snapshot: bool,
-    /// Whether the last run's snapshot was found, or `None` if its store was not read. Not serialized.
+    /// Whether the last run's snapshot was found. Not serialized.
     #[serde(skip)]
-    pub saved_snapshot: Option<Lookup<()>>,
+    pub saved_snapshot: Fetched<()>,
     /// The stack's snapshots. Only listed if a restore may be needed, or if the plan shortens their retention.
     #[serde(default)]
     pub snapshots: Snapshots,
@@ -202,16 +168,15 @@ pub struct Live {
     /// The users and roles in the snapshot to restore, if the snapshot is a file. Not serialized.
     #[serde(skip)]
     pub snapshot_auth: Option<crate::value::access::Auth>,
-    /// Whether the PVC named by `backup.claim` is known not to exist. Not serialized.
+    /// Whether the PVC named by `backup.claim` exists. Not serialized.
     #[serde(skip)]
-    pub lacks_backup_pvc: bool,
-    /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound, and `None` if it was not
-    /// read. Not serialized.
+    pub backup_pvc: Fetched<()>,
+    /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound. Not serialized.
     #[serde(skip)]
-    pub backup_volume: Option<Lookup<Volume>>,
-    /// The private keys in the Secret in `backup.secret`, or `None` if that Secret was not read. Not serialized.
+    pub backup_volume: Fetched<Volume>,
+    /// The private keys in the Secret in `backup.secret`. Not serialized.
     #[serde(skip)]
-    pub backup_keys: Option<Lookup<PrivateKeyFacts>>,
+    pub backup_keys: Fetched<PrivateKeyFacts>,
     /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it. Not
     /// serialized.
     #[serde(skip)]
@@ -231,26 +196,26 @@ pub struct Live {
     /// Whether the guard has permission to list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
-    /// The problems that block the guard, according to the guard itself. `Absent` unless a running guard was queried.
-    /// Not serialized.
-    #[serde(skip, default = "absent")]
-    pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
+    /// The problems that block the guard, according to the guard itself. `Absent` if no guard is running. Not
+    /// serialized.
+    #[serde(skip)]
+    pub guard_obstacles: Fetched<Vec<guard::Obstacle>>,
     /// The newest journal format that the running guard understands. Only read before a migration. Not serialized.
-    #[serde(skip, default = "absent")]
-    pub guard_journal_format: Lookup<String>,
+    #[serde(skip)]
+    pub guard_journal_format: Fetched<String>,
     /// The network path from the applications to the members. Not serialized.
     #[serde(skip)]
     pub network: Network,
-    /// The cluster's Prometheus objects. `Absent` unless requested. Not serialized.
-    #[serde(skip, default = "absent")]
-    pub prometheuses: Lookup<Vec<Prometheus>>,
-    /// The entries of the namespace's LimitRanges. `Absent` unless requested. Not serialized.
-    #[serde(skip, default = "absent")]
-    pub limit_ranges: Lookup<Vec<serde_json::Value>>,
-    /// The PodDisruptionBudgets of the namespace, or `None` if they were not read. Not serialized.
+    /// The cluster's Prometheus objects. Not serialized.
     #[serde(skip)]
-    pub budgets: Option<Lookup<Vec<Budget>>>,
-    /// The previous tool's setup, if there is a cluster to adopt.
+    pub prometheuses: Fetched<Vec<Prometheus>>,
+    /// The entries of the namespace's LimitRanges. Not serialized.
+    #[serde(skip)]
+    pub limit_ranges: Fetched<Vec<serde_json::Value>>,
+    /// The PodDisruptionBudgets of the namespace. Not serialized.
+    #[serde(skip)]
+    pub budgets: Fetched<Vec<Budget>>,
+    /// The previous tool's setup. `Absent` unless another tool has created the StatefulSet.
     #[serde(rename = "former")]
     pub previous_owner: Lookup<PreviousOwner>,
     /// The kinds that the stack uses but whose CRDs are not installed.
@@ -258,10 +223,6 @@ pub struct Live {
     /// The other objects in the namespace. Other stacks are always read. The remaining objects are only read when this
     /// stack is being destroyed.
     pub neighbours: Neighbours,
-}
-
-fn absent<T>() -> Lookup<T> {
-    Lookup::Absent
 }
 
 impl Live {
@@ -280,20 +241,20 @@ impl Live {
             secrets: BTreeMap::new(),
             passwords: BTreeMap::new(),
             pods: unread(),
-            revisions: unread(),
+            revisions: Fetched::NotRead,
             pvcs: unread(),
-            storage_classes: unread(),
-            nodes: unread(),
-            karpenter_api: Lookup::Absent,
-            volumes: unread(),
+            storage_classes: Fetched::NotRead,
+            nodes: Fetched::NotRead,
+            karpenter_api: Fetched::NotRead,
+            volumes: Fetched::NotRead,
             host_path_volumes: BTreeSet::new(),
             provisioners: BTreeMap::new(),
-            quotas: unread(),
+            quotas: Fetched::NotRead,
             rights: Vec::new(),
             journal: unread(),
             install_id: None,
             has_snapshot: false,
-            saved_snapshot: None,
+            saved_snapshot: Fetched::NotRead,
             snapshots: Snapshots::default(),
             keys: None,
             evidence: BTreeMap::new(),
@@ -305,18 +266,18 @@ impl Live {
             identity_mismatches: [].into(),
             source: None,
             snapshot_auth: None,
-            lacks_backup_pvc: false,
-            backup_volume: None,
-            backup_keys: None,
+            backup_pvc: Fetched::NotRead,
+            backup_volume: Fetched::NotRead,
+            backup_keys: Fetched::NotRead,
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),
             network: Network::default(),
-            prometheuses: Lookup::Absent,
-            limit_ranges: Lookup::Absent,
-            budgets: None,
-            guard_obstacles: Lookup::Absent,
-            guard_journal_format: Lookup::Absent,
+            prometheuses: Fetched::NotRead,
+            limit_ranges: Fetched::NotRead,
+            budgets: Fetched::NotRead,
+            guard_obstacles: Fetched::NotRead,
+            guard_journal_format: Fetched::NotRead,
             previous_owner: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),
             neighbours: Neighbours::default(),
@@ -345,9 +306,8 @@ impl Live {
     /// snapshot is known either to exist or to be gone.
     pub fn why_snapshot_is_unconfirmed(&self) -> Option<&str> {
         match &self.saved_snapshot {
-            None => Some("its store was not read"),
-            Some(Lookup::Failed(reason)) => Some(reason),
-            Some(Lookup::Found(()) | Lookup::Absent) => None,
+            Fetched::NotRead => Some("its store was not read"),
+            read => read.failure(),
         }
     }
 

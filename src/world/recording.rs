@@ -25,7 +25,7 @@ use crate::{
         object::{Kind, Object, ObjectKey, is_name},
     },
     world::observed::{
-        FailedRead, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod,
+        FailedRead, Fetched, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod,
         PreviousOwner, Pvc, Quota, Revision, SecretFacts, StorageClass, Target,
     },
 };
@@ -275,17 +275,15 @@ impl Recording {
             secrets: self.secrets.clone(),
             passwords: self.passwords.iter().map(password).collect(),
             pods: Lookup::Found(self.pods.clone()),
-            revisions: list_to_lookup(self.revisions.as_ref().map(|all| {
+            revisions: recorded_list(self.revisions.as_ref().map(|all| {
                 all.iter()
                     .filter_map(|stored| revision_from_stored(stored, current.as_ref()))
                     .collect::<Vec<Revision>>()
             })),
             pvcs: Lookup::Found(self.pvcs.iter().filter_map(pvc_from_json).collect()),
-            storage_classes: list_to_lookup(self.storage_classes.clone()),
-            nodes: list_to_lookup(self.nodes.clone()),
-            // Volumes are never recorded. Use `Absent`, because `Failed` would cause a warning in every plan.
-            volumes: Lookup::Absent,
-            quotas: list_to_lookup(self.quotas.clone()),
+            storage_classes: recorded_list(self.storage_classes.clone()),
+            nodes: recorded_list(self.nodes.clone()),
+            quotas: recorded_list(self.quotas.clone()),
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
             has_snapshot: true,
@@ -308,7 +306,9 @@ fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
         live.passwords.iter().filter_map(|(name, found)| FailedRead::of(format!("`Secret/{name}`"), found));
     let members = match members {
         Members::Failed(reason) => Some(FailedRead::members(reason)),
-        Members::Read(etcd_state) => FailedRead::of("etcd's users and roles", &etcd_state.auth),
+        Members::Read(etcd_state) => {
+            etcd_state.auth.failure().map(|reason| FailedRead::read("etcd's users and roles", reason))
+        }
         Members::NotRunning => None,
     };
     let others = [
@@ -321,8 +321,8 @@ fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
     objects.chain(passwords).chain(others.into_iter().flatten()).map(|failure| failure.to_string()).collect()
 }
 
-fn list_to_lookup<T>(all: Option<Vec<T>>) -> Lookup<Vec<T>> {
-    all.map_or_else(|| Lookup::Failed(NOT_RECORDED.to_owned()), Lookup::Found)
+fn recorded_list<T>(all: Option<Vec<T>>) -> Fetched<Vec<T>> {
+    all.map_or_else(|| Fetched::Failed(NOT_RECORDED.to_owned()), Fetched::Found)
 }
 
 fn sorted_by_name<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -> Option<Vec<T>> {

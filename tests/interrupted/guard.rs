@@ -16,7 +16,7 @@ use etcdctl_stack::{
     report::Event,
     stack::parse_and_check,
     value::{quantity::Quantity, repair::Repair},
-    world::observed::{Journal, Lookup, Observed, Volume, guard::Pause},
+    world::observed::{Fetched, Journal, Observed, Volume, guard::Pause},
 };
 use futures::FutureExt;
 use jiff::SignedDuration;
@@ -105,7 +105,7 @@ struct Guard {
 impl Guard {
     fn decides(&mut self, world: &Simulator) -> (Desired, Decision) {
         let mut observed = world.observed(&Intent::default());
-        (observed.live.volumes, observed.live.pause) = (Lookup::Found(volumes(world)), self.pause.clone());
+        (observed.live.volumes, observed.live.pause) = (Fetched::Found(volumes(world)), self.pause.clone());
         observed.live.rights.clear();
         self.blind.into_iter().for_each(|blind| blind(&mut observed));
         let desired = adjust_to_live(&world.desired, &observed.live);

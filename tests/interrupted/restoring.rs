@@ -7,7 +7,7 @@
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, Restore, plan},
     value::certificate::Side,
-    world::observed::Lookup,
+    world::observed::{Fetched, Lookup},
 };
 
 use crate::{
@@ -183,7 +183,7 @@ fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable(
         journal.run.as_mut().expect("a run").stack =
             format!("[stack]\nname = 'orders'\nnamespace = 'ns'\n{settings}");
         // Without a list of StorageClasses, nothing shows that the volumes cannot grow.
-        observed.live.storage_classes = Lookup::Failed("forbidden".into());
+        observed.live.storage_classes = Fetched::Failed("forbidden".into());
         plan(PlanInputs::new(&world.desired, &observed, &Intent::default(), world.read().now)).is_applicable()
     };
     assert!(is_applicable_after(LARGER));

@@ -8,7 +8,7 @@ use etcdctl_stack::{
         Outcome, Report,
         status::{self, ClusterStatus},
     },
-    world::observed::Lookup,
+    world::observed::Fetched,
 };
 
 use crate::{
@@ -115,7 +115,7 @@ fn sound_pvcs_are_kept_if_the_default_class_is_unknown() {
         let world = wanting(&reverted_after(NO_PROVISIONER), 3, reverted);
         record_stack_file(&world, stuck);
         let mut observed = world.observed(&Intent::default());
-        observed.live.storage_classes = Lookup::Failed("not allowed to list StorageClasses".to_owned());
+        observed.live.storage_classes = Fetched::Failed("not allowed to list StorageClasses".to_owned());
         let plan = plan(PlanInputs::new(&world.desired, &observed, &Intent::default(), world.read().now));
         assert!(plan.is_applicable() && plan.needs().data_loss.is_empty(), "{:?}", titles(&plan));
         assert!(titles(&plan).iter().any(|title| title.ends_with("has never had a volume")));

@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::Object,
     },
     world::observed::{
-        DryRun, EtcdState, Handshakes, IdentityMismatch, Live, Lookup, Members, Needs, Node, Observed,
-        Permission, Pod, PodProblem, Pvc, Revision, StopHook, StorageClass, Target, Traits,
+        DryRun, EtcdState, Fetched, Handshakes, IdentityMismatch, Live, Lookup, Members, Needs, Node,
+        Observed, Permission, Pod, PodProblem, Pvc, Revision, StopHook, StorageClass, Target, Traits,
     },
 };
 
@@ -121,14 +121,14 @@ impl Simulator {
             secrets: state.secrets.clone(),
             passwords: self.passwords(),
             pods: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.pod(ordinal)).collect()),
-            revisions: Lookup::Found(state.revisions()),
+            revisions: Fetched::Found(state.revisions()),
             pvcs: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.pvc(ordinal)).collect()),
-            storage_classes: Lookup::Found(
+            storage_classes: Fetched::Found(
                 state.platform.as_ref().map_or(vec![class], |platform| platform.classes()),
             ),
-            nodes: Lookup::Found((0..ORDINALS).map(|i| state.node(&format!("node-{i}"))).collect()),
-            volumes: Lookup::Absent,
-            quotas: Lookup::Found(Vec::new()),
+            nodes: Fetched::Found((0..ORDINALS).map(|i| state.node(&format!("node-{i}"))).collect()),
+            volumes: Fetched::Absent,
+            quotas: Fetched::Found(Vec::new()),
             rights: vec![right],
             lease: Lookup::Absent,
             has_snapshot: self.has_snapshot(),
@@ -242,7 +242,7 @@ impl State {
                     .collect(),
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
                 due: 0,
-                auth: if linearizable { Lookup::Found(self.auth()) } else { Lookup::Absent },
+                auth: if linearizable { Fetched::Found(self.auth()) } else { Fetched::NotRead },
             }),
             None => Members::Failed("nobody answers".into()),
         }

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     clients::kubernetes::Expect,
     plan::adjust_to_live,
     value::object::{Kind, Object},
-    world::observed::{DryRun, Lookup},
+    world::observed::{DryRun, Fetched, Lookup},
 };
 use serde_json::{Value, json};
 
@@ -271,7 +271,7 @@ async fn reads_and_dry_runs_report_each_missing_permission() {
     }
     assert_matches!(&denied.pods, Lookup::Failed(reason) if reason.contains("cannot list resource \"pods\""));
     assert_matches!(&denied.journal, Lookup::Failed(_));
-    assert_matches!(&denied.revisions, Lookup::Failed(reason) if reason.contains("controllerrevisions"));
+    assert_matches!(&denied.revisions, Fetched::Failed(reason) if reason.contains("controllerrevisions"));
 
     let object = space.config("red");
     let dry_runs = reader.ask(std::slice::from_ref(&object)).await;

@@ -5,7 +5,7 @@
 
 use etcdctl_stack::{
     plan::{Ending, Intent, Needs, Plan, PlanInputs, Restore, Step, plan},
-    world::observed::{DryRun, Live, Lookup, Members, Observed},
+    world::observed::{DryRun, Fetched, Live, Lookup, Members, Observed},
 };
 
 use crate::{
@@ -36,19 +36,19 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
         ("cluster UID", |to| to.live.target.cluster_uid = failed()),
         ("version", |to| to.live.kubernetes = None),
         ("pods", |to| to.live.pods = failed()),
-        ("revisions", |to| to.live.revisions = failed()),
+        ("revisions", |to| to.live.revisions = failed().into()),
         ("PVCs", |to| to.live.pvcs = failed()),
-        ("StorageClasses", |to| to.live.storage_classes = failed()),
-        ("nodes", |to| to.live.nodes = failed()),
-        ("volumes", |to| to.live.volumes = failed()),
-        ("quotas", |to| to.live.quotas = failed()),
+        ("StorageClasses", |to| to.live.storage_classes = failed().into()),
+        ("nodes", |to| to.live.nodes = failed().into()),
+        ("volumes", |to| to.live.volumes = failed().into()),
+        ("quotas", |to| to.live.quotas = failed().into()),
         ("permissions", |to| to.live.rights.clear()),
         ("journal", |to| to.live.journal = failed()),
         ("saved snapshot", |to| to.live.has_snapshot = false),
         ("snapshots", |to| to.live.snapshots.unread = Some("the bucket does not answer".into())),
         ("lock", |to| to.live.lease = failed()),
-        ("LimitRanges", |to| to.live.limit_ranges = failed()),
-        ("NetworkPolicies", |to| to.live.network.policies = failed()),
+        ("LimitRanges", |to| to.live.limit_ranges = failed().into()),
+        ("NetworkPolicies", |to| to.live.network.policies = failed().into()),
         ("former owner", |to| to.live.previous_owner = failed()),
         ("members", |to| to.members = Members::Failed("no port-forward".to_owned())),
         ("handshakes", |to| to.handshakes.clear()),
@@ -118,7 +118,7 @@ fn includes(needs: &Needs, earlier: &Needs) -> bool {
 }
 
 fn install_karpenter(world: &mut World) {
-    world.live.karpenter_api = Lookup::Found(());
+    world.live.karpenter_api = Fetched::Found(());
     for traits in world.nodes().iter_mut().flat_map(|node| &mut node.traits) {
         traits.labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
     }

@@ -16,7 +16,8 @@ use etcdctl_stack::{
         command::Target,
     },
     world::observed::{
-        Conflict, DryRun, HelmRelease, Lookup, PartOfRelease, PreviousOwner, Rejection, journal::RunRecord,
+        Conflict, DryRun, Fetched, HelmRelease, Lookup, PartOfRelease, PreviousOwner, Rejection,
+        journal::RunRecord,
     },
 };
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
@@ -62,7 +63,7 @@ fn logs(text: &str) -> World {
         "server-name": text, "error": format!("remote error: tls: {text}"),
     });
     let log = format!("{NOW} {entry}");
-    world.live.network.rejections = Lookup::Found(Rejection::in_log("orders-0", &log, str::to_owned));
+    world.live.network.rejections = Fetched::Found(Rejection::in_log("orders-0", &log, str::to_owned));
     world
 }
 
@@ -96,7 +97,7 @@ fn users_and_roles(text: &str) -> World {
     world.desired.stack.auth.as_mut().expect("auth").users.insert(text.to_owned(), User::default());
     let users = [(text.to_owned(), User { roles: [text.to_owned()].into(), ..User::default() })].into();
     let roles = [(text.to_owned(), Default::default())].into();
-    world.etcd_state().auth = Lookup::Found(Auth { users, roles, ..Auth::default() });
+    world.etcd_state().auth = Fetched::Found(Auth { users, roles, ..Auth::default() });
     world
 }
 
@@ -121,7 +122,7 @@ fn charts(text: &str) -> World {
 fn guard_and_journal(text: &str) -> World {
     let mut world = World::bootstrapped();
     let obstacles = json!([{ "text": text, "is_of_access": true }, { "text": text, "is_of_access": false }]);
-    world.live.guard_obstacles = Lookup::Found(serde_json::from_value(obstacles).expect("obstacles"));
+    world.live.guard_obstacles = Fetched::Found(serde_json::from_value(obstacles).expect("obstacles"));
     world.journal().run = Some(RunRecord { who: text.to_owned(), ..run(Default::default(), None) });
     world
 }

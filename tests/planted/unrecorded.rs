@@ -4,7 +4,7 @@ use etcdctl_stack::{
     engine::stack_file::StackFile,
     value::member_log::{self, Line},
     world::observed::{
-        Event, Eviction, Evidence, Live, Lookup, Members, Observed, Pod, PodProblem, Rejection,
+        Event, Eviction, Evidence, Fetched, Live, Lookup, Members, Observed, Pod, PodProblem, Rejection,
     },
 };
 use jiff::Timestamp;
@@ -36,7 +36,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
         live.backup_problem = parsed(json!({ "not_pruned": text }));
     }),
     ("the guard's obstacle", |live, text| {
-        live.guard_obstacles = Lookup::Found(parsed(json!([{ "text": text, "is_of_access": true }])));
+        live.guard_obstacles = Fetched::Found(parsed(json!([{ "text": text, "is_of_access": true }])));
     }),
     ("the error of the guard's connection", |live, text| {
         let Some(pod) = first_pod(live) else { return };
@@ -44,7 +44,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
         pod.readiness_changed = Some(Timestamp::UNIX_EPOCH);
         let unreached = json!({ "member": pod.name, "address": "10.0.0.1:2379", "error": text });
         let obstacle = json!({ "text": text, "is_of_access": false, "unreached": [unreached] });
-        live.guard_obstacles = Lookup::Found(parsed(json!([obstacle])));
+        live.guard_obstacles = Fetched::Found(parsed(json!([obstacle])));
     }),
     ("an Event's message", |live, text| add_event(live, "FailedMount", text)),
     ("an Event's reason", |live, text| add_event(live, text, "no disk")),
@@ -80,7 +80,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
             "error": format!("remote error: tls: {text}"),
         });
         let log = format!("{NOW} {entry}");
-        live.network.rejections = Lookup::Found(Rejection::in_log("orders-0", &log, str::to_owned));
+        live.network.rejections = Fetched::Found(Rejection::in_log("orders-0", &log, str::to_owned));
     }),
 ];
 

@@ -14,7 +14,7 @@ use etcdctl_stack::{
         member::{Alarm, Id, Member, Membership, Role, Status},
     },
     world::observed::{
-        EtcdState, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, PodProblem,
+        EtcdState, Fetched, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, PodProblem,
         Target as ClusterTarget, each_once,
         journal::{Ending, Journal, RunRecord},
     },
@@ -40,12 +40,12 @@ fn empty() -> Observed {
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
         pods: Lookup::Found(Vec::new()),
-        revisions: Lookup::Found(Vec::new()),
+        revisions: Fetched::Found(Vec::new()),
         pvcs: Lookup::Found(Vec::new()),
-        storage_classes: Lookup::Failed("not asked".into()),
-        nodes: Lookup::Absent,
-        volumes: Lookup::Absent,
-        quotas: Lookup::Absent,
+        storage_classes: Fetched::Failed("not asked".into()),
+        nodes: Fetched::Absent,
+        volumes: Fetched::Absent,
+        quotas: Fetched::Absent,
         journal: Lookup::Absent,
         lease: Lookup::Absent,
         ..Live::unread()
@@ -73,7 +73,7 @@ fn running() -> Observed {
         statuses,
         alarms: Vec::new(),
         due: 9,
-        auth: Lookup::Absent,
+        auth: Fetched::NotRead,
     });
     observed
 }

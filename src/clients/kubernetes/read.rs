@@ -19,7 +19,7 @@ use crate::{
         references,
     },
     world::observed::{
-        Journal, Live, Lookup, Neighbours, Node, Password, Pod, Pvc, Revision, SecretFacts, Target,
+        Fetched, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Pvc, Revision, SecretFacts, Target,
     },
 };
 
@@ -240,7 +240,7 @@ impl Reader {
             permissions::check(&self.http, desired),
         )?;
         let karpenter_api =
-            if nodes.found().is_some() { Lookup::Absent } else { self.karpenter_api().await? };
+            if nodes.found().is_some() { Fetched::NotRead } else { self.karpenter_api().await?.into() };
         let namespace = desired.namespace.key.clone();
         Ok(move |live: &mut Live| {
             // Permission to create a namespace is only needed if it does not exist.
@@ -249,12 +249,13 @@ impl Reader {
             }
             live.rights = rights;
             live.kubernetes = kubernetes;
-            live.revisions = revisions;
-            live.storage_classes =
-                storage_classes.map(|classes| classes.into_iter().map(|listed| listed.class).collect());
-            live.nodes = nodes;
+            live.revisions = revisions.into();
+            live.storage_classes = storage_classes
+                .map(|classes| classes.into_iter().map(|listed| listed.class).collect())
+                .into();
+            live.nodes = nodes.into();
             live.karpenter_api = karpenter_api;
-            live.quotas = quotas;
+            live.quotas = quotas.into();
         })
     }
 

@@ -19,7 +19,7 @@ use super::{
 use crate::{
     value::member::{Alarm, MemberProblem, Membership, Role, Status, committed},
     world::{
-        observed::{EtcdState, IdentityMismatch, Lookup, Node, Pod},
+        observed::{EtcdState, Fetched, IdentityMismatch, Lookup, Node, Pod},
         rules::health::{Health, TooFew, Voter, member_problem},
         step::Precondition,
     },
@@ -222,7 +222,7 @@ impl<W: World> Run<'_, W> {
             statuses,
             alarms,
             due,
-            auth: Lookup::Absent,
+            auth: Fetched::NotRead,
             metrics: Default::default(),
         }
     }

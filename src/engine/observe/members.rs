@@ -19,7 +19,7 @@ use crate::{
         version::Version,
     },
     world::observed::{
-        EtcdState, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod, each_once,
+        EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod, each_once,
     },
 };
 
@@ -38,14 +38,14 @@ pub fn preferred_voter_client<'a>(observed: &Observed, clients: &'a Clients) -> 
     Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
 }
 
-/// Reads etcd's users and roles from a voter. Returns `Absent` if auth is irrelevant to this stack, or if there is no
+/// Reads etcd's users and roles from a voter. Skips the read if auth is irrelevant to this stack, or if there is no
 /// quorum.
 pub async fn auth(
     Observed { members, live, .. }: &Observed,
     clients: &Clients,
     stack: &Stack,
-) -> Lookup<Auth> {
-    let Members::Read(etcd_state) = members else { return Lookup::Absent };
+) -> Fetched<Auth> {
+    let Members::Read(etcd_state) = members else { return Fetched::NotRead };
     let manages_auth = live.journal.found().is_some_and(|journal| journal.manages_auth());
     // The auth setting determines whether a cluster can be adopted, and adoption preserves that setting.
     let is_adopted = !live.previous_owner.is_absent() || !stack.inherited.is_nothing();
@@ -55,7 +55,7 @@ pub async fn auth(
     // certificates in `tls.users`.
     let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
     if !etcd_state.linearizable || !(has_users || manages_auth || is_adopted || lacks_mutual_tls) {
-        return Lookup::Absent;
+        return Fetched::NotRead;
     }
     let is_voter = |name: &&String| {
         let status = etcd_state.statuses.get(*name).and_then(|status| status.as_ref().ok());
@@ -65,11 +65,11 @@ pub async fn auth(
     let mut reason = "no voter could be asked".to_owned();
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
         match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
-            Ok(auth) => return Lookup::Found(auth),
+            Ok(auth) => return Fetched::Found(auth),
             Err(error) => reason = error.to_string(),
         }
     }
-    Lookup::Failed(reason)
+    Fetched::Failed(reason)
 }
 
 /// Returns true if any member might run etcd 3.4 or older. In an adopted cluster, we assume that an unresponsive
@@ -354,7 +354,7 @@ fn combine_responses(
         .map(|response| (desired.names.member(response.ordinal), response.status))
         .collect();
     let due = committed(statuses.values().flatten());
-    let auth = Lookup::Absent;
+    let auth = Fetched::NotRead;
     let metrics = BTreeMap::new();
     Members::Read(EtcdState { membership, linearizable, statuses, alarms, due, auth, metrics })
 }
@@ -405,7 +405,7 @@ mod tests {
                 statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
                 alarms: Vec::new(),
                 due: Default::default(),
-                auth: Lookup::Absent,
+                auth: Fetched::NotRead,
                 metrics: BTreeMap::new(),
             };
             has_member_before_3_5(&etcd_state, is_adopted)

@@ -11,7 +11,7 @@ use crate::{
     stack::Stack,
     value::key_restore::{KeyChanges, KeyRestore, NotCompared},
     world::observed::{
-        Live, Lookup, Snapshots,
+        Fetched, Live, Lookup, Snapshots,
         journal::{Ending, RunRecord},
     },
 };
@@ -29,7 +29,9 @@ impl Backups<'_> {
     /// Lists the backups on this machine and in the bucket. A backup PVC that does not exist has none.
     pub(super) async fn list(&self, live: &Live, stack: &Stack, effort: Effort) -> Snapshots {
         let in_bucket = match &self.in_bucket {
-            _ if live.lacks_backup_pvc => Snapshots { is_thorough: true, ..Snapshots::default() },
+            _ if live.backup_pvc == Fetched::Absent => {
+                Snapshots { is_thorough: true, ..Snapshots::default() }
+            }
             Some(listed) => Snapshots { is_thorough: true, ..listed.clone() },
             None => Box::pin(search::in_bucket(stack, effort)).await,
         };

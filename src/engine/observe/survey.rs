@@ -233,12 +233,12 @@ impl<'a> Survey<'a> {
             }),
             Read::LimitRanges => {
                 deferred_update(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
-                    to.live.limit_ranges = ranges
+                    to.live.limit_ranges = ranges.into()
                 })
             }
             Read::Budgets => {
                 deferred_update(reader.disruption_budgets(&names.namespace).await?, |to, value| {
-                    to.live.budgets = Some(value)
+                    to.live.budgets = value.into()
                 })
             }
             Read::GuardView => deferred_update(reader.guard_node_access(desired).await, |to, value| {
@@ -251,12 +251,12 @@ impl<'a> Survey<'a> {
             }
             Read::GuardObstacles => {
                 deferred_update(super::guard::fetch_obstacles(reader, names).await, |to, value| {
-                    to.live.guard_obstacles = value
+                    to.live.guard_obstacles = value.into()
                 })
             }
             Read::GuardJournalFormat => {
                 deferred_update(super::guard::fetch_journal_format(reader, names).await, |to, value| {
-                    to.live.guard_journal_format = value
+                    to.live.guard_journal_format = value.into()
                 })
             }
             Read::Jobs => {
@@ -272,10 +272,10 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::Prometheuses => deferred_update(reader.list_prometheus_instances().await, |to, value| {
-                to.live.prometheuses = value
+                to.live.prometheuses = value.into()
             }),
             Read::Slices => deferred_update(reader.endpoint_slices(names).await?, |to, value| {
-                to.live.network.slices = value
+                to.live.network.slices = value.into()
             }),
             Read::Policies => {
                 let policies = reader.network_policies(&names.namespace).await?;
@@ -285,18 +285,18 @@ impl<'a> Survey<'a> {
                     .flatten()
                     .any(|policy| !desired.matches_desired_policy(policy));
                 let asked = if has_foreign { desired.application_namespaces() } else { [].into() };
-                deferred_update((policies, reader.namespace_labels(asked).await), |to, value| {
+                deferred_update((policies.into(), reader.namespace_labels(asked).await), |to, value| {
                     (to.live.network.policies, to.live.network.namespaces) = value
                 })
             }
             Read::Rejections => {
                 let Some(pods) = live.pods.found() else { return Ok(no_update()) };
                 deferred_update(reader.rejected_clients(desired, pods).await, |to, value| {
-                    to.live.network.rejections = value
+                    to.live.network.rejections = value.into()
                 })
             }
             Read::Revisions => deferred_update(reader.controller_revisions(desired).await?, |to, value| {
-                to.live.revisions = value
+                to.live.revisions = value.into()
             }),
             Read::PreviousOwner => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(no_update()) };
@@ -322,7 +322,7 @@ impl<'a> Survey<'a> {
                 let has_snapshot = if needs_proof { found.found().is_some() } else { !found.is_absent() };
                 Box::new(move |observed: &mut Observed| {
                     observed.live.has_snapshot = has_snapshot;
-                    observed.live.saved_snapshot = Some(found);
+                    observed.live.saved_snapshot = found.into();
                 })
             }
             Read::Snapshots | Read::SnapshotsThoroughly => {
@@ -350,21 +350,21 @@ impl<'a> Survey<'a> {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
-                deferred_update(found.is_absent(), |to, value| to.live.lacks_backup_pvc = value)
+                deferred_update(found.map(drop), |to, value| to.live.backup_pvc = value.into())
             }
             Read::BackupVolume => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let pvc = ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name);
                 let found = (reader.volume_of_pvc(&pvc).await?, reader.host_path_volumes().await?);
                 deferred_update(found, |to, (volume, host_paths)| {
-                    to.live.backup_volume = Some(volume);
+                    to.live.backup_volume = volume.into();
                     to.live.host_path_volumes = host_paths;
                 })
             }
             Read::BackupKeys => {
                 let Some(secret) = stack.private_key_secret() else { return Ok(no_update()) };
                 deferred_update(reader.backup_keys(&secret).await, |to, value| {
-                    to.live.backup_keys = Some(value)
+                    to.live.backup_keys = value.into()
                 })
             }
             Read::FreeSpace => {
@@ -456,7 +456,7 @@ impl<'a> Survey<'a> {
                 let entry = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
                 deferred_update(entry, |to, value| to.dry_runs.extend([value]))
             }
-            Read::Nodes => deferred_update(reader.nodes().await?, |to, value| to.live.nodes = value),
+            Read::Nodes => deferred_update(reader.nodes().await?, |to, value| to.live.nodes = value.into()),
             Read::Volumes => {
                 let volumes = reader.volumes(desired).await?;
                 let host_paths = match volumes {
@@ -464,7 +464,7 @@ impl<'a> Survey<'a> {
                     Lookup::Absent | Lookup::Failed(_) => BTreeSet::new(),
                 };
                 Box::new(move |observed: &mut Observed| {
-                    observed.live.volumes = volumes;
+                    observed.live.volumes = volumes.into();
                     observed.live.host_path_volumes.extend(host_paths);
                 })
             }

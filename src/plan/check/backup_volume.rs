@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     plan::{Check, CheckKind, CheckOutcome, Draft, Intent, Step, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
-        observed::{Live, Lookup, Node, Volume},
+        observed::{Fetched, Live, Node, Volume},
         rules::placement::selects_node,
     },
 };
@@ -31,11 +31,11 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
         return;
     }
     let mounting = match &live.backup_volume {
-        Some(Lookup::Found(volume)) => mounting(desired, live, volume),
+        Fetched::Found(volume) => mounting(desired, live, volume),
         // An unbound PVC gets its volume where its first pod runs. `data::backup_pvc` reports a missing PVC.
-        Some(Lookup::Absent) => Mounting::Possible,
-        Some(Lookup::Failed(reason)) => Mounting::Unknown(reason.clone()),
-        None => Mounting::Unknown(NOBODY_ASKED.to_owned()),
+        Fetched::Absent => Mounting::Possible,
+        Fetched::Failed(reason) => Mounting::Unknown(reason.clone()),
+        Fetched::NotRead => Mounting::Unknown(NOBODY_ASKED.to_owned()),
     };
     match mounting {
         Mounting::Possible => {}
@@ -68,10 +68,9 @@ fn mounting(desired: &Desired, live: &Live, volume: &Volume) -> Mounting {
     if volume.nodes.is_null() {
         return Mounting::Possible;
     }
-    let nodes = match &live.nodes {
-        Lookup::Found(nodes) => nodes.as_slice(),
-        Lookup::Absent => &[],
-        Lookup::Failed(reason) => return Mounting::Unknown(reason.clone()),
+    let nodes = match live.nodes.known() {
+        Ok(nodes) => nodes.map_or_default(Vec::as_slice),
+        Err(reason) => return Mounting::Unknown(reason.to_owned()),
     };
     let reaching: Vec<&Node> = nodes.iter().filter(|node| selects_node(&volume.nodes, node)).collect();
     let reasons: Option<BTreeSet<&str>> =

@@ -8,7 +8,7 @@ use crate::{
         objects::dry_runs::changed_cron_jobs,
     },
     value::object::Object,
-    world::observed::{DryRun, Lookup},
+    world::observed::DryRun,
 };
 
 /// Blocks the plan if it changes the backup pods' ephemeral storage and the API server rejects the new amount. Any
@@ -38,7 +38,7 @@ pub fn check(
             let help = "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database \
                         size plus 150Mi";
             blocked.push(Blocked::because(Code::PodRefused, reason, help));
-        } else if let Lookup::Failed(why) = &observed.live.limit_ranges
+        } else if let Some(why) = observed.live.limit_ranges.failure()
             && limit_range::is_fixable_rejection(message)
         {
             warnings.push(WarningCode::CronJobLimitRangesUnread.warning(format!(

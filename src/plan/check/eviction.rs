@@ -11,7 +11,7 @@ use crate::{
     plan::{Warning, WarningCode, compare::template::Template},
     value::{object::selector::selects_labels, quantity::join_with_and},
     world::{
-        observed::{Live, Lookup, Node, Observed, Pod},
+        observed::{Live, Node, Observed, Pod},
         rules::{
             admission::{self, Admission},
             placement::volume_bound_to,
@@ -47,9 +47,7 @@ pub fn check(desired: &Desired, observed: &Observed) -> Findings {
     let labels = &set.body["spec"]["template"]["metadata"]["labels"];
     let has_own_budget = live.object(&desired.names.budget()).is_some();
     findings.obstacles.extend(describe_several_budgets(desired, live, labels, has_own_budget));
-    if let Some(Lookup::Failed(reason)) = &live.budgets {
-        findings.unchecked.push(reason.clone());
-    }
+    findings.unchecked.extend(live.budgets.failure().map(str::to_owned));
 
     // All members share a pod template, so one dry run stands in for all of them.
     let dry_run = observed.dry_runs.get(&desired.names.pod(first_ordinal));
@@ -100,7 +98,7 @@ fn describe_several_budgets(
     has_own_budget: bool,
 ) -> Option<String> {
     let own_name = desired.names.budget().name;
-    let others: Vec<String> = (live.budgets.as_ref()?.found()?.iter())
+    let others: Vec<String> = (live.budgets.found()?.iter())
         .filter(|budget| budget.name != own_name && selects_labels(&budget.selector, labels))
         .map(|budget| format!("`{}`", budget.name))
         .collect();
@@ -120,14 +118,12 @@ fn describe_several_budgets(
 
 /// Reports each member that no node could run again.
 fn check_nodes(desired: &Desired, live: &Live, findings: &mut Findings) {
-    if let Lookup::Failed(reason) = &live.nodes {
-        findings.unchecked.push(reason.clone());
-    }
+    findings.unchecked.extend(live.nodes.known().err().map(str::to_owned));
     for Displaced { ordinal, current, destination } in displaced_members(desired, live) {
         let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
         let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
         let may_get_new_node = placement::has_autoscaler(desired, live) && !is_tied;
-        match (destination, &live.volumes) {
+        match (destination, live.volumes.known()) {
             (Err(reasons), _) if !may_get_new_node => {
                 let reasons = Vec::from_iter(reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")));
                 let alternative = if is_tied { "replace the member" } else { "add a node" };
@@ -139,8 +135,8 @@ fn check_nodes(desired: &Desired, live: &Live, findings: &mut Findings) {
                     current.name
                 ));
             }
-            (_, Lookup::Failed(reason)) if !findings.unchecked.contains(reason) => {
-                findings.unchecked.push(reason.clone());
+            (_, Err(reason)) if !findings.unchecked.iter().any(|known| known == reason) => {
+                findings.unchecked.push(reason.to_owned());
             }
             _ => {}
         }

@@ -20,7 +20,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Lookup, Pvc, Quota, Scope},
+        observed::{Pvc, Quota, Scope},
         roster::MemberFacts,
     },
 };
@@ -32,13 +32,11 @@ pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check,
     if !demand.needs_more_resources() {
         return None;
     }
-    let quotas = match &context.observed.live.quotas {
-        Lookup::Failed(reason) => {
+    let quotas = match context.observed.live.quotas.known() {
+        Ok(quotas) => quotas.filter(|quotas| !quotas.is_empty())?,
+        Err(reason) => {
             return Some((Check::new(CheckKind::Quota, CheckOutcome::Unchecked, reason), Vec::new()));
         }
-        Lookup::Absent => return None,
-        Lookup::Found(quotas) if quotas.is_empty() => return None,
-        Lookup::Found(quotas) => quotas,
     };
     let blocked: Vec<Blocked> = quotas.iter().flat_map(|quota| demand.exceeded_resources(quota)).collect();
     let names: Vec<String> = quotas.iter().map(|quota| format!("`{}`", quota.name)).collect();

@@ -14,11 +14,7 @@ use crate::{
         model::context::PlanContext,
     },
     value::message::{Message, message},
-    world::{
-        observed::{Lookup, Observed},
-        roster::MemberFacts,
-        rules::placement::volume_bound_to,
-    },
+    world::{observed::Observed, roster::MemberFacts, rules::placement::volume_bound_to},
 };
 
 const AUTOSCALER_HELP: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
@@ -63,9 +59,9 @@ pub fn check_node_for_replacement<'a>(
 ) -> Checked {
     let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
     let member = desired.names.member(ordinal);
-    let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
+    if live.nodes.found().is_none() || live.pods.found().is_none() {
         return (skipped_node_check(context), None);
-    };
+    }
     let [with_free_volume, with_any_volume] = [OldVolume::Occupied, OldVolume::Reusable].map(|old_volume| {
         placement::find_node_after_replacements(desired, live, ordinal, replicas, old_volume, promised)
     });
@@ -150,10 +146,9 @@ pub fn check_stranded_volume(
     let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let MemberFacts { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = constraints.describe(placement::rejection_reason(desired, node)?);
-    let volume = match &live.volumes {
-        Lookup::Found(all) => placement::stranded_volume(desired, live, all, ordinal)?,
-        Lookup::Absent => return None,
-        Lookup::Failed(reason) => return Some(unchecked(CheckKind::Volumes, reason)),
+    let volume = match live.volumes.known() {
+        Ok(all) => placement::stranded_volume(desired, live, all?, ordinal)?,
+        Err(reason) => return Some(unchecked(CheckKind::Volumes, reason)),
     };
     let new_node = if volume.is_mountable_on_new_nodes() { NewNode::Helps } else { NewNode::LacksVolume };
     if new_node == NewNode::Helps && desired.stack.placement.autoscaler {
@@ -185,7 +180,7 @@ pub fn check_room_beside_members<'a>(
         return None;
     }
     // The member has to move, so its volume matters.
-    if let Lookup::Failed(reason) = &live.volumes
+    if let Err(reason) = live.volumes.known()
         && (found.is_ok() || desired.stack.placement.autoscaler)
     {
         return Some(unchecked(CheckKind::Volumes, reason));

@@ -6,19 +6,19 @@ use crate::{
         Blocked, Check, CheckKind, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext,
     },
     value::{command::Command, message::message},
-    world::observed::{Lookup, StorageClass},
+    world::observed::StorageClass,
 };
 
 const NO_DEFAULT_CLASS: &str =
     "the cluster has no default StorageClass, and the stack file does not specify a class";
 
 pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>) -> Checked {
-    let classes = match &context.observed.live.storage_classes {
-        Lookup::Found(classes) => classes,
-        Lookup::Absent => {
+    let classes = match context.observed.live.storage_classes.known() {
+        Ok(Some(classes)) => classes,
+        Ok(None) => {
             return unchecked(CheckKind::StorageClass, "the cluster does not support StorageClasses");
         }
-        Lookup::Failed(reason) => return unchecked(CheckKind::StorageClass, reason),
+        Err(reason) => return unchecked(CheckKind::StorageClass, reason),
     };
     let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };

@@ -6,7 +6,7 @@ use crate::{
     desired::{Desired, ORDINALS},
     plan::{Blocked, Code, Command, Draft, WarningCode},
     value::message::message,
-    world::observed::Live,
+    world::observed::{Fetched, Live},
 };
 
 /// Blocks the plan if `backup.claim` names a member's PVC, and reports a backup PVC that does not exist.
@@ -44,7 +44,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
             format!("PVC `{name}` is for a member's data"),
             "name another one in `backup.claim`",
         ));
-    } else if live.lacks_backup_pvc {
+    } else if live.backup_pvc == Fetched::Absent {
         let missing = refuse(
             format!("PVC `{name}` in `backup.claim` does not exist"),
             &format!("create it in namespace {namespace}"),

@@ -17,7 +17,7 @@ use crate::{
         streamer::is_rolled_out,
     },
     world::{
-        observed::{FailedTest, Live, Lookup, ResolvedIntent},
+        observed::{FailedTest, Live, ResolvedIntent},
         rules::policies::isolates,
     },
 };
@@ -52,7 +52,7 @@ pub enum Verdict {
 /// key need consent, and all others must go ahead.
 pub fn must_pass(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> bool {
     let Some(backup) = &desired.stack.backup else { return false };
-    let keys = live.backup_keys.as_ref().and_then(Lookup::found);
+    let keys = live.backup_keys.found();
     let has_wrong_key = keys.is_some_and(|keys| keys.contradicts(&backup.encrypt_to));
     backup.schedule.is_some()
         && !has_wrong_key

@@ -12,7 +12,7 @@ use crate::{
         },
     },
     value::{message::message, recipient::VARIABLE, safeguard::Safeguard},
-    world::observed::{Live, Lookup},
+    world::observed::{Fetched, Live},
 };
 
 const OLDER_BACKUPS: &str = "Older backups are not changed, so keep the private keys that decrypt them";
@@ -61,15 +61,16 @@ pub fn check_private_keys(plan: &mut Draft, desired: &Desired, live: &Live, inte
     let Some(step) = step_that_relies_on_keys(plan, desired, live, intent) else { return };
     let secret = &secret.name;
     let message = match &live.backup_keys {
-        Some(Lookup::Found(keys)) if keys.contradicts(&backup.encrypt_to) => format!(
+        Fetched::Found(keys) if keys.contradicts(&backup.encrypt_to) => format!(
             "no private key in {VARIABLE} of Secret `{secret}` matches `backup.encrypt_to`, so those keys \
              cannot decrypt new backups. Correct `backup.encrypt_to`, or add its private key to the Secret"
         ),
-        Some(Lookup::Failed(why)) => format!(
+        Fetched::Failed(why) => format!(
             "the private keys in Secret `{secret}` may not match `backup.encrypt_to`. The Secret cannot be \
              read: {why}"
         ),
-        Some(Lookup::Found(_) | Lookup::Absent) | None => return,
+        // The keys are only skipped in a plan that cannot be applied, or until the next draft.
+        Fetched::Found(_) | Fetched::Absent | Fetched::NotRead => return,
     };
     plan.give_up(GivenUp {
         safeguard: Safeguard::BackupKeyCheck,

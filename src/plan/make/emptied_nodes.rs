@@ -22,7 +22,7 @@ use crate::{
         quantity::count,
     },
     world::{
-        observed::{Live, Lookup},
+        observed::{Fetched, Live},
         rules::{
             locality::Locality,
             placement::{self, is_managed_by_karpenter, may_karpenter_manage_unread_nodes},
@@ -86,11 +86,13 @@ fn may_karpenter_manage(live: &Live, name: &str) -> bool {
 
 /// Says what is unknown about the nodes, if they could not be listed.
 fn unread_nodes_check(live: &Live) -> Option<Check> {
-    let Lookup::Failed(reason) = &live.nodes else { return None };
+    let reason = live.nodes.known().err()?;
     let detail = match &live.karpenter_api {
-        Lookup::Found(()) => format!("whether Karpenter, which is installed, manages them: {reason}"),
-        Lookup::Failed(why) => format!("whether Karpenter manages them ({reason}), or is installed: {why}"),
-        Lookup::Absent => format!("whether an autoscaler may remove them once they are empty: {reason}"),
+        Fetched::Found(()) => format!("whether Karpenter, which is installed, manages them: {reason}"),
+        Fetched::Failed(why) => format!("whether Karpenter manages them ({reason}), or is installed: {why}"),
+        Fetched::Absent | Fetched::NotRead => {
+            format!("whether an autoscaler may remove them once they are empty: {reason}")
+        }
     };
     Some(Check::new(CheckKind::Nodes, CheckOutcome::Unchecked, detail))
 }
@@ -126,7 +128,7 @@ fn pvcs_on_emptied_nodes<'a>(
 fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let Some(store) = desired.stack.bucket_for_pods() else { return false };
     if let Some(pvc) = store.pvc_name() {
-        let volume = live.backup_volume.as_ref().and_then(Lookup::found);
+        let volume = live.backup_volume.found();
         if Locality::of(pvc, volume, live) != Locality::Portable {
             plan.warnings.push(WarningCode::AutoscalerMayDeleteBackups.warning(format!(
                 "the snapshots on PVC `{pvc}` may be lost too, because its volume is not known to \
@@ -161,8 +163,8 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
             (CheckOutcome::Fail, format!("{} under an autoscaler", count(local.len(), "local volume")))
         }
         _ if unknown.is_empty() => (CheckOutcome::Pass, "other nodes can mount the volumes".to_owned()),
-        Lookup::Failed(reason) => (CheckOutcome::Unchecked, reason.clone()),
-        Lookup::Found(_) | Lookup::Absent => {
+        Fetched::Failed(reason) => (CheckOutcome::Unchecked, reason.clone()),
+        Fetched::Found(_) | Fetched::Absent | Fetched::NotRead => {
             let pvcs: Vec<&str> = unknown.iter().map(|kept| kept.pvc.as_str()).collect();
             (CheckOutcome::Unchecked, format!("whether other nodes can mount {}", pvcs.join(", ")))
         }

@@ -30,7 +30,7 @@ use crate::{
     value::{limit, member::Role, message::message, object::ObjectKey},
     world::{
         observed::{
-            Journal, Lookup, Members, Observed, ResolvedIntent,
+            Fetched, Journal, Lookup, Members, Observed, ResolvedIntent,
             journal::{RestoreSource, Restored},
         },
         roster::{MemberFacts, Roster},
@@ -155,7 +155,7 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
     live.evidence = Default::default();
     live.snapshots = Default::default();
     // Skip the quota check for the new pods, because the observed quota usage still includes the old pods.
-    live.quotas = Lookup::Found(Vec::new());
+    live.quotas = Fetched::Found(Vec::new());
     live.journal =
         live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster_records() });
     emptied

@@ -11,7 +11,7 @@ use crate::{
     },
     quickstart,
     value::canonical::sha256,
-    world::observed::{Budget, Lookup, Members, Observed, Volume, journal::Snapshot},
+    world::observed::{Budget, Fetched, Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
 const ON_PVC: &str = "[backup]\nclaim = 'backups'\nimage = 'tool:1'\n";
@@ -52,7 +52,7 @@ impl Scene {
     /// A hibernation under an autoscaler, planned with the permissions of the Helm chart's Jobs.
     fn hibernation(backup: &str) -> Self {
         let mut scene = Scene::new(&format!("hibernate = true\n[placement]\nautoscaler = true\n{backup}"));
-        scene.observed.live.volumes = Lookup::Failed("not allowed to list volumes".to_owned());
+        scene.observed.live.volumes = Fetched::Failed("not allowed to list volumes".to_owned());
         scene
     }
 
@@ -69,7 +69,7 @@ impl Scene {
         run.finished_at = None;
         run.actions = action_hashes(&steps);
         run.removed = removed(&steps).collect();
-        self.observed.live.saved_snapshot = Some(Lookup::Failed("refused".to_owned()));
+        self.observed.live.saved_snapshot = Fetched::Failed("refused".to_owned());
     }
 
     fn needs_consent(&self) -> bool {
@@ -130,7 +130,7 @@ fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
     assert!(first_round.contains(&reads::Read::Budgets));
 
     let budget = Budget { name: "teamwide".to_owned(), selector: json!({}) };
-    scene.observed.live.budgets = Some(Lookup::Found(vec![budget]));
+    scene.observed.live.budgets = Fetched::Found(vec![budget]);
     let Scene { desired, observed, intent } = &scene;
     let now = observed.live.journal.found().and_then(|journal| journal.run.as_ref()).unwrap().started_at;
     let mut plan = plan(PlanInputs::new(desired, observed, intent, now)).into_draft();
@@ -210,12 +210,12 @@ fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
     let vouches =
         |plan: &Plan| plan.warnings.iter().any(|warning| warning.message.text().contains("was saved to"));
     let mut scene = Scene::second_destroy();
-    scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
+    scene.observed.live.saved_snapshot = Fetched::Found(());
     assert!(scene.plan().is_applicable() && vouches(&scene.plan()), "{:?}", scene.plan().blocked);
     assert!(!scene.needs(reads::Read::SavedSnapshotThoroughly));
 
     for (found, reason) in
-        [(None, "its store was not read"), (Some(Lookup::Failed("refused".into())), "refused")]
+        [(Fetched::NotRead, "its store was not read"), (Fetched::Failed("refused".into()), "refused")]
     {
         scene.observed.live.saved_snapshot = found;
         let plan = scene.plan();
@@ -232,7 +232,7 @@ fn destroy_is_blocked_if_the_final_snapshot_is_gone_or_cannot_be_read() {
     {
         let mut scene = Scene::second_destroy();
         scene.observed.live.has_snapshot = false;
-        scene.observed.live.saved_snapshot = Some(found);
+        scene.observed.live.saved_snapshot = found.into();
         let help = scene.plan().into_draft().blocked.pop().unwrap().help.unwrap().text();
         assert!(help.contains(reason) && help.ends_with("`--skip-snapshot`"), "{help}");
         scene.intent.skip_snapshot = true;
@@ -263,16 +263,16 @@ fn backup_pvc_only_waives_consent_if_it_is_known_to_outlive_its_node() {
         let term = json!({ "matchExpressions": [{ "key": key, "operator": "In", "values": ["a"] }] });
         let nodes = json!({ "nodeSelectorTerms": [term] });
         let body = json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": nodes });
-        Some(Lookup::Found(serde_json::from_value::<Volume>(body).unwrap()))
+        Fetched::Found(serde_json::from_value::<Volume>(body).unwrap())
     };
-    let forbidden = || Some(Lookup::Failed("forbidden".to_owned()));
+    let forbidden = || Fetched::Failed("forbidden".to_owned());
     for (volume, provisioner, needs_consent) in [
         (volume_tied_to("topology.kubernetes.io/zone"), None, false),
         (forbidden(), Some("disk.csi.azure.com"), false),
         (volume_tied_to("kubernetes.io/hostname"), Some("disk.csi.azure.com"), true),
         (forbidden(), None, true),
-        (Some(Lookup::Absent), None, true),
-        (None, None, true),
+        (Fetched::Absent, None, true),
+        (Fetched::NotRead, None, true),
     ] {
         let mut scene = Scene::hibernation(ON_PVC);
         scene.observed.live.backup_volume = volume;
@@ -290,7 +290,7 @@ fn resumed_run_only_waives_consent_if_its_snapshot_was_found() {
     let mut scene = Scene::hibernation("[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n");
     scene.interrupt_after_snapshot();
     assert!(scene.needs_consent() && scene.needs(reads::Read::SavedSnapshotThoroughly));
-    scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
+    scene.observed.live.saved_snapshot = Fetched::Found(());
     assert!(!scene.needs_consent());
 }
 
@@ -311,7 +311,7 @@ fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another(
     for found in [Lookup::Found(()), Lookup::Absent, Lookup::Failed("refused".to_owned())] {
         let is_found = found.found().is_some();
         scene.observed.live.has_snapshot = is_found;
-        scene.observed.live.saved_snapshot = Some(found);
+        scene.observed.live.saved_snapshot = found.into();
         assert_eq!(saves(&scene), !is_found);
         assert_eq!(unchecked(&scene.plan(), CheckKind::Snapshot), None);
         assert_eq!(scene.plan().digest, unconfirmed.digest);
@@ -337,7 +337,7 @@ fn backup_pvc_on_a_host_path_without_node_affinity_waives_no_consent() {
     let body =
         json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": null });
     let mut scene = Scene::hibernation(ON_PVC);
-    scene.observed.live.backup_volume = Some(Lookup::Found(serde_json::from_value(body).unwrap()));
+    scene.observed.live.backup_volume = Fetched::Found(serde_json::from_value(body).unwrap());
     assert!(!scene.needs_consent());
     scene.observed.live.host_path_volumes.insert("a".to_owned());
     assert!(scene.needs_consent());

@@ -19,7 +19,7 @@ use crate::{
     plan::{Blocked, Intent, Step, Verb, Warning, model::facts::certificate_in},
     value::access::{Auth, ROOT, User},
     world::observed::{
-        EtcdState, FailedRead, Journal, Live, Lookup, Members, Observed,
+        EtcdState, FailedRead, Fetched, Journal, Live, Members, Observed,
         journal::{Account, AuthRecord},
     },
 };
@@ -128,7 +128,7 @@ fn recorded_others(live: &Live) -> Option<BTreeSet<Account>> {
 pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
     let mut changes = deferred_to_next_plan(desired, &observed.live);
     let journal = observed.live.journal.found();
-    if let Members::Read(EtcdState { auth: Lookup::Found(current), .. }) = &observed.members
+    if let Members::Read(EtcdState { auth: Fetched::Found(current), .. }) = &observed.members
         && changes.later
         && journal.and_then(Journal::unfinished_restore).is_none()
     {
@@ -241,12 +241,12 @@ fn live_auth(desired: &Desired, observed: &Observed, cluster: Cluster) -> Result
     let operator = certificate_in(&observed.live, &desired.names.operator_secret());
     let is_root = operator.is_none_or(|facts| facts.subject == ROOT);
     match &observed.members {
-        Members::Read(EtcdState { auth: Lookup::Found(auth), .. }) => Ok(Some(auth.clone())),
-        Members::Read(EtcdState { auth: Lookup::Failed(reason), .. }) if is_root => {
+        Members::Read(EtcdState { auth: Fetched::Found(auth), .. }) => Ok(Some(auth.clone())),
+        Members::Read(EtcdState { auth: Fetched::Failed(reason), .. }) if is_root => {
             Err(FailedRead::read("the list of users and roles", reason))
         }
         // This happens with a recording of a stack that did not manage users and roles.
-        Members::Read(EtcdState { auth: Lookup::Absent, linearizable: true, .. }) => {
+        Members::Read(EtcdState { auth: Fetched::NotRead, linearizable: true, .. }) => {
             Ok(Some(Auth::default()))
         }
         _ => Ok((cluster == Cluster::New).then(Auth::default)),

@@ -10,7 +10,7 @@ use crate::{
     quickstart,
     report::status,
     value::{binding::Bound, member::Alarm, metrics::MemberMetrics},
-    world::observed::{LastExit, Members, Rejection},
+    world::observed::{Fetched, LastExit, Members, Rejection},
 };
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
@@ -292,7 +292,7 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
     };
     let mut planned = plan_quickstart_with("");
     planned.observed.live.network.rejections =
-        Lookup::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
+        Fetched::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
     let probed = diagnose_for_stack(&planned, &[RESPONSE; 4]);
     assert!(probed.has_passed());
     assert_matches!(&probed.notes[..], [note] if note.text().starts_with("TLS with pod shop/app"),

@@ -24,7 +24,7 @@ use crate::{
         path_stage::PathStage,
     },
     world::{
-        observed::{Live, Lookup, Pod, guard::Unreached},
+        observed::{Fetched, Live, Pod, guard::Unreached},
         roster::{Endpoint, Mismatch, Roster},
     },
 };
@@ -63,10 +63,9 @@ pub fn check_client_path(
     let policies = if desired.application_namespaces().is_empty() {
         None
     } else {
-        lookup_error_message(&live.network.policies)
+        live.network.policies.failure().map(str::to_owned)
     };
-    let logs = lookup_error_message(&live.network.rejections)
-        .map(|why| format!("rejected clients are unknown: {why}"));
+    let logs = live.network.rejections.failure().map(|why| format!("rejected clients are unknown: {why}"));
     let (of_peers, of_clients): (Vec<_>, Vec<_>) =
         (roster.endpoint_mismatches(&desired.names, live, now).into_iter())
             .partition(|mismatch| matches!(mismatch, Mismatch::LeftOut(_, Side::Peer)));
@@ -75,14 +74,14 @@ pub fn check_client_path(
     };
     let endpoints = match (&live.network.slices, roster.etcd_state) {
         _ if !service.is_empty() => Verdict::not_checked("they follow from the Service"),
-        (Lookup::Found(_), Some(_)) => Verdict::from_failures_or(to_failures(of_clients), Verdict::Ok),
-        (Lookup::Found(_), None) => {
+        (Fetched::Found(_), Some(_)) => Verdict::from_failures_or(to_failures(of_clients), Verdict::Ok),
+        (Fetched::Found(_), None) => {
             Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked("no member answers"))
         }
-        (Lookup::Failed(why), _) => {
+        (Fetched::Failed(why), _) => {
             Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked(why))
         }
-        (Lookup::Absent, _) => Verdict::from_failures_or(
+        (Fetched::Absent | Fetched::NotRead, _) => Verdict::from_failures_or(
             to_failures(of_clients),
             Verdict::not_checked("no EndpointSlice was read"),
         ),
@@ -108,13 +107,6 @@ pub fn check_client_path(
     stages.push(Checked::client_stage(PathStage::Login, needs_probe()));
     stages.extend(Checked::failed_peer_stage(PathStage::Endpoints, to_failures(of_peers)));
     stages
-}
-
-fn lookup_error_message<T>(lookup: &Lookup<T>) -> Option<String> {
-    match lookup {
-        Lookup::Failed(why) => Some(why.clone()),
-        Lookup::Found(_) | Lookup::Absent => None,
-    }
 }
 
 /// Reports deleted Services, and a client Service whose selector or ports were edited or lack the client port.

@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     plan::guard::describe_obstacle,
     value::{command::Command, message::message},
-    world::observed::{Live, Lookup, guard::Unreached},
+    world::observed::{Fetched, Live, guard::Unreached},
 };
 
 /// Adds the guard's obstacles to the status.
@@ -16,7 +16,7 @@ use crate::{
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[&Unreached]) {
     let names = &desired.names;
     match &live.guard_obstacles {
-        Lookup::Found(obstacles) => {
+        Fetched::Found(obstacles) => {
             for obstacle in obstacles
                 .iter()
                 .filter(|obstacle| !obstacle.unreached.iter().any(|member| shown.contains(&member)))
@@ -28,12 +28,12 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[
                 }
             }
         }
-        Lookup::Failed(why) => status.notes.push(message!(
+        Fetched::Failed(why) => status.notes.push(message!(
             "cannot check whether the guard is blocked ({why}): run {events} to see the guard's events",
             why,
             events = Command::kubectl(["-n", &names.namespace, "events", "--for"])
                 .arg(format!("statefulset/{}", names.stateful_set().name)),
         )),
-        Lookup::Absent => {}
+        Fetched::Absent | Fetched::NotRead => {}
     }
 }

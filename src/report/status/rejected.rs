@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    world::observed::{Live, Lookup, Rejection},
+    world::observed::{Live, Rejection},
 };
 
 const MAX_CLIENT_NOTES: usize = 3;
@@ -28,7 +28,7 @@ fn notes_for_matching_rejections(
     live: &Live,
     is_wanted: impl Fn(&Rejection) -> bool,
 ) -> Vec<String> {
-    let Lookup::Found(rejections) = &live.network.rejections else { return Vec::new() };
+    let Some(rejections) = live.network.rejections.found() else { return Vec::new() };
     // Ignore digits when grouping, because the error for an expired certificate includes the current time.
     let kind = |rejection: &Rejection| (rejection.address, rejection.error.replace(char::is_numeric, ""));
     let mut seen = BTreeSet::new();

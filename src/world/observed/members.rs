@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::Lookup;
+use super::Fetched;
 use crate::value::{
     access::Auth,
     member::{Alarm, Id, Membership, Status, quorum},
@@ -39,8 +39,8 @@ pub struct EtcdState {
     /// The highest committed Raft index when the members were first queried. A voter that is keeping up has applied
     /// this index by the time `statuses` is read. Zero if the members were only queried once.
     pub due: u64,
-    /// etcd's users and roles. `Absent` if they were not read because the stack does not manage them.
-    pub auth: Lookup<Auth>,
+    /// etcd's users and roles. They are not read if they are irrelevant to the stack, or if there is no quorum.
+    pub auth: Fetched<Auth>,
     /// Each voter's metrics or the error from reading them, by pod name. The metrics show peer connections. Only read
     /// for `status` and for plans that stop members. Not serialized.
     #[serde(skip)]

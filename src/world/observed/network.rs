@@ -5,35 +5,23 @@ use std::{collections::BTreeMap, net::IpAddr, net::SocketAddr};
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{Lookup, Pod};
+use super::{Fetched, Pod};
 use crate::value::certificate::PROBE_SERVER_NAME;
 
-/// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
-#[derive(Clone, Debug, PartialEq)]
+/// The observed state of the network path.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Network {
     /// The EndpointSlices of both Services.
-    pub slices: Lookup<Vec<Value>>,
+    pub slices: Fetched<Vec<Value>>,
     /// The NetworkPolicies in the stack's namespace.
-    pub policies: Lookup<Vec<Value>>,
+    pub policies: Fetched<Vec<Value>>,
     /// The labels of the applications' namespaces, by name. Only read if a NetworkPolicy from outside the stack might
     /// select namespaces by label. Unreadable namespaces are omitted.
     pub namespaces: BTreeMap<String, Value>,
     /// The connections that members rejected recently.
-    pub rejections: Lookup<Vec<Rejection>>,
+    pub rejections: Fetched<Vec<Rejection>>,
     /// Whether the pod of `probe --from` has just failed to get a response. `false` if no probe has run.
     pub(crate) has_failed_probe: bool,
-}
-
-impl Default for Network {
-    fn default() -> Self {
-        Network {
-            slices: Lookup::Absent,
-            policies: Lookup::Absent,
-            namespaces: BTreeMap::new(),
-            rejections: Lookup::Absent,
-            has_failed_probe: false,
-        }
-    }
 }
 
 /// A client's connection whose TLS handshake has failed.

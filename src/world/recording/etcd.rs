@@ -9,7 +9,7 @@ use crate::{
         access::Auth,
         member::{Alarm, Id, Member, Membership, Role, Status},
     },
-    world::observed::{EtcdState, Lookup, Members},
+    world::observed::{EtcdState, Fetched, Members},
 };
 
 /// The member list and each member's status.
@@ -73,7 +73,7 @@ impl Etcd {
             statuses: statuses.collect(),
             alarms,
             due: 0,
-            auth: auth.map_or(Lookup::Absent, Lookup::Found),
+            auth: auth.map_or_default(Fetched::Found),
             metrics: BTreeMap::new(),
         })
     }

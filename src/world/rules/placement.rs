@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::{
     value::object::{ObjectKey, ZONE, items, selector::matches_expression},
-    world::observed::{Live, Node, Volume},
+    world::observed::{Fetched, Live, Node, Volume},
 };
 
 /// Returns the volume bound to a PVC. Skips Released volumes, which still refer to their former PVC.
@@ -37,7 +37,11 @@ pub(crate) fn is_managed_by_karpenter(node: &Node) -> bool {
 
 /// Whether Karpenter could manage any node, because the nodes cannot be listed and Karpenter may be installed.
 pub(crate) fn may_karpenter_manage_unread_nodes(live: &Live) -> bool {
-    live.nodes.found().is_none() && !live.karpenter_api.is_absent()
+    match live.karpenter_api {
+        Fetched::Found(()) | Fetched::Failed(_) => live.nodes.found().is_none(),
+        // Every plan that a user can apply has read either the nodes or this.
+        Fetched::Absent | Fetched::NotRead => false,
+    }
 }
 
 /// Whether any term of the node selector matches `node`. An absent selector matches every node.

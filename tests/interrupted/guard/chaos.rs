@@ -4,7 +4,7 @@ use etcdctl_stack::{
     engine::guard::Ended,
     plan::guard::{Inactive, Reason},
     value::repair::Repair,
-    world::observed::{Lookup, Members, Observed, Volume, guard::Pause},
+    world::observed::{Fetched, Lookup, Members, Observed, Volume, guard::Pause},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -130,8 +130,8 @@ fn guard_makes_no_repair_if_it_cannot_read_the_cluster_state() {
         ),
         (|seen| seen.live.pods = Lookup::Failed("timed out".into()), Reason::GuardStoodDown, "timed out"),
         (|seen| seen.live.pvcs = Lookup::Failed("forbidden".into()), Reason::GuardStoodDown, "forbidden"),
-        (|seen| seen.live.nodes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
-        (|seen| seen.live.volumes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
+        (|seen| seen.live.nodes = Fetched::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
+        (|seen| seen.live.volumes = Fetched::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
     ];
     for (blind, reason, words) in cases {
         let world = guarded("", ALL);
@@ -160,7 +160,7 @@ fn guard_replaces_a_member_on_a_deleted_node_after_a_delay_if_a_spare_node_exist
     assert_eq!((returns.calls(), pvcs(&returns)), (0, before));
 
     let two_nodes = |seen: &mut Observed| {
-        let Lookup::Found(nodes) = &mut seen.live.nodes else { return };
+        let Fetched::Found(nodes) = &mut seen.live.nodes else { return };
         nodes.retain(|node| ["node-0", "node-2"].contains(&node.name.as_str()));
     };
     let mut guard = Guard { blind: Some(two_nodes), ..Guard::default() };
@@ -263,7 +263,7 @@ fn unfinished_guard_replacement_is_dropped_once_the_member_recovers() {
 #[test]
 fn guard_ignores_a_released_pv_on_a_deleted_node() {
     let with_old_volume = |seen: &mut Observed| {
-        let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
+        let Fetched::Found(volumes) = &mut seen.live.volumes else { return };
         let nodes = serde_json::from_str(&volumes[1].nodes.to_string().replace("node-1", "deleted")).unwrap();
         volumes.insert(0, Volume { released: true, nodes, ..volumes[1].clone() });
     };
@@ -276,7 +276,7 @@ fn guard_ignores_a_released_pv_on_a_deleted_node() {
 #[test]
 fn guard_does_not_assume_a_node_was_deleted_when_pv_affinity_matches_no_node() {
     fn tie(seen: &mut Observed, key: &str, value: &str) {
-        let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
+        let Fetched::Found(volumes) = &mut seen.live.volumes else { return };
         let there = json!({ "key": key, "operator": "In", "values": [value] });
         volumes[1].nodes = json!({ "nodeSelectorTerms": [{ "matchExpressions": [there] }] });
     }

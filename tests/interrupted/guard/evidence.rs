@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::guard::Reason,
     value::repair::Repair,
-    world::observed::{Lookup, guard::Pause},
+    world::observed::{Fetched, guard::Pause},
 };
 use jiff::SignedDuration;
 
@@ -57,7 +57,7 @@ fn guard_deletes_no_pvc_on_evidence_that_went_stale_during_a_pause() {
 fn guard_recreates_a_pod_only_once_while_its_replacement_is_blocked() {
     let (world, _) = unmounted();
     let mut guard = Guard {
-        blind: Some(|seen| seen.live.nodes = Lookup::Failed("forbidden".into())),
+        blind: Some(|seen| seen.live.nodes = Fetched::Failed("forbidden".into())),
         ..Guard::default()
     };
     guard.watches(&world, 30).says(Reason::RepairBlocked, "forbidden");

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     engine::{execute::StopSignal, observe::Planned},
     plan::{Intent, PlanInputs, Rollback, plan},
     report::{Outcome, Report},
-    world::observed::Lookup,
+    world::observed::{Fetched, Lookup},
 };
 
 use super::{
@@ -265,7 +265,7 @@ fn plan_promises_no_rollback_without_access_to_revisions() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
     user.edit(OLD_VERSION, TOO_MUCH_CPU);
     let Planned { desired, mut observed, .. } = user.plan();
-    observed.live.revisions = Lookup::Failed("forbidden".into());
+    observed.live.revisions = Fetched::Failed("forbidden".into());
     let made = plan(PlanInputs::new(&desired, &observed, &Intent::default(), user.world.read().now));
     let sentence = made.rollback.expect("a sentence").describe();
     assert!(sentence.ends_with("ControllerRevision of the StatefulSet cannot be read"), "{sentence}");

@@ -16,7 +16,7 @@ use etcdctl_stack::{
     },
     stack::parse_and_check,
     value::object::{Kind, ObjectKey},
-    world::observed::Lookup,
+    world::observed::Fetched,
 };
 use futures::FutureExt;
 use serde_json::Value;
@@ -77,13 +77,13 @@ impl User {
     pub fn plan_for(&self, desired: &Desired) -> Planned {
         let world = Simulator { desired: desired.clone(), ..self.world.clone() };
         let mut observed = world.observed(&Intent::default());
-        if let Lookup::Found(classes) = &mut observed.live.storage_classes {
+        if let Fetched::Found(classes) = &mut observed.live.storage_classes {
             classes.iter_mut().for_each(|class| class.expandable = true);
         }
         if world.read().problems.hides_nodes {
-            observed.live.nodes = Lookup::Failed("forbidden".into());
-            observed.live.volumes = Lookup::Failed("forbidden".into());
-            observed.live.storage_classes = Lookup::Failed("forbidden".into());
+            observed.live.nodes = Fetched::Failed("forbidden".into());
+            observed.live.volumes = Fetched::Failed("forbidden".into());
+            observed.live.storage_classes = Fetched::Failed("forbidden".into());
         }
         let plan = plan(PlanInputs::new(desired, &observed, &Intent::default(), world.read().now));
         Planned { plan, desired: desired.clone(), observed }

@@ -33,7 +33,7 @@ fn secret_with(public: &[&str]) -> Lookup<PrivateKeyFacts> {
 }
 
 fn plan_to(mut world: World, keys: Lookup<PrivateKeyFacts>, file: &str) -> Plan {
-    world.live.backup_keys = Some(keys);
+    world.live.backup_keys = keys.into();
     world.desired = adjust_to_live(&stack(file), &world.live);
     world.applicable_plan()
 }

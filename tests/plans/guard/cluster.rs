@@ -94,7 +94,7 @@ fn guard_only_deletes_pvcs_annotated_with_this_cluster_when_scaling_up() {
         let mut guard = Guard::with("sizes = [3, 5]");
         let (world, desired) = (&mut guard.world, World::bootstrapped().desired);
         world.journal().guard.size = Some(3);
-        world.live.nodes = world.live.nodes.clone().map(|_| (1..=5).map(node).collect());
+        *world.nodes() = (1..=5).map(node).collect();
         scale(world, 5);
         for ordinal in [3, 4] {
             world.pods().push(pod(&desired, ordinal));

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::guard::{Reason, Task},
     value::repair::Repair,
-    world::observed::{Lookup, Volume, guard::Counted},
+    world::observed::{Fetched, Volume, guard::Counted},
 };
 use serde_json::json;
 
@@ -38,7 +38,7 @@ fn tied_to(name: &str) -> Guard {
     let pod = &mut world.pods()[1];
     (pod.ready, pod.node, pod.phase) = (false, None, "Pending".into());
     let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [name] }] });
-    world.live.volumes = Lookup::Found(vec![Volume {
+    world.live.volumes = Fetched::Found(vec![Volume {
         name: "local-1".into(),
         pvc: Some("etcd-orders/data-orders-1".into()),
         released: false,
@@ -132,7 +132,7 @@ fn guard_treats_a_local_volume_as_lost_only_if_its_node_is_confirmed_deleted() {
     guard.does(300, REMOVE);
     let cases: [(&str, Change); 4] = [
         ("node-2", &|_| {}),
-        ("deleted", &|world| world.live.nodes = Lookup::Failed("forbidden".into())),
+        ("deleted", &|world| world.live.nodes = Fetched::Failed("forbidden".into())),
         ("deleted", &|world| world.pods()[1].node = Some(node(2).name)),
         ("deleted", &|world| world.pods()[1].phase = "Failed".into()),
     ];
@@ -215,10 +215,10 @@ fn plan_and_guard_explain_why_an_empty_volume_is_not_repaired_if_data_folder_is_
         world.live.volumes = volumes;
         world.plan().warning_texts().concat()
     };
-    let provisioned = warnings(&settings, Lookup::Absent);
+    let provisioned = warnings(&settings, Fetched::Absent);
     assert!(provisioned.contains(rule) && !provisioned.contains("no provisioner"), "{provisioned}");
-    assert!(warnings(&settings, Lookup::Found(Vec::new())).contains("no provisioner"));
-    assert!(warnings(LOST_VOLUME, Lookup::Absent).contains(rule));
+    assert!(warnings(&settings, Fetched::Found(Vec::new())).contains("no provisioner"));
+    assert!(warnings(LOST_VOLUME, Fetched::Absent).contains(rule));
     assert!(!World::wanting(&file(LOST_VOLUME)).plan().warning_texts().concat().contains(rule));
     assert!(!World::applied(&file(&settings)).plan().warning_texts().concat().contains(rule));
 }

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     value::repair::Repair,
-    world::observed::{Lookup, ResolvedIntent},
+    world::observed::{Fetched, ResolvedIntent},
 };
 
 use super::members::{in_pods, on_another_pvc};
@@ -11,8 +11,8 @@ use crate::harness::{records::run, worlds::Change};
 
 #[test]
 fn guard_removes_no_member_if_nodes_or_volumes_cannot_be_read() {
-    let cases: [Change; 2] = [&|world| world.live.nodes = Lookup::Failed("forbidden".into()), &|world| {
-        world.live.volumes = Lookup::Failed("forbidden".into())
+    let cases: [Change; 2] = [&|world| world.live.nodes = Fetched::Failed("forbidden".into()), &|world| {
+        world.live.volumes = Fetched::Failed("forbidden".into())
     }];
     for change in cases {
         let mut guard = on_another_pvc();

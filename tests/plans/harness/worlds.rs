@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        DryRun, EtcdState, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Pvc,
-        SecretFacts, StorageClass, Target, Traits,
+        DryRun, EtcdState, Fetched, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission,
+        Pod, Pvc, SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, RecordedMember},
     },
 };
@@ -230,11 +230,11 @@ impl World {
     }
 
     pub fn classes(&mut self) -> &mut Vec<StorageClass> {
-        found(&mut self.live.storage_classes)
+        fetched(&mut self.live.storage_classes)
     }
 
     pub fn nodes(&mut self) -> &mut Vec<Node> {
-        found(&mut self.live.nodes)
+        fetched(&mut self.live.nodes)
     }
 
     pub fn pods(&mut self) -> &mut Vec<Pod> {
@@ -267,6 +267,11 @@ fn found<T>(lookup: &mut Lookup<T>) -> &mut T {
 }
 
 /// The uid of an object that is stored.
+fn fetched<T>(read: &mut Fetched<T>) -> &mut T {
+    let Fetched::Found(value) = read else { panic!("it was not read") };
+    value
+}
+
 pub fn uid(key: &ObjectKey) -> String {
     format!("uid of {key}")
 }
@@ -328,12 +333,12 @@ pub fn empty(desired: &Desired) -> Observed {
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
         objects,
         pods: Lookup::Found(Vec::new()),
-        revisions: Lookup::Found(Vec::new()),
+        revisions: Fetched::Found(Vec::new()),
         pvcs: Lookup::Found(Vec::new()),
-        storage_classes: Lookup::Found(vec![class]),
-        nodes: Lookup::Found((1..=3).map(node).collect()),
-        volumes: Lookup::Absent,
-        quotas: Lookup::Found(Vec::new()),
+        storage_classes: Fetched::Found(vec![class]),
+        nodes: Fetched::Found((1..=3).map(node).collect()),
+        volumes: Fetched::Absent,
+        quotas: Fetched::Found(Vec::new()),
         rights: vec![right],
         lease: Lookup::Absent,
         journal: Lookup::Absent,
@@ -478,7 +483,7 @@ pub fn etcd_state(desired: &Desired, voters: usize) -> EtcdState {
         statuses,
         alarms: Vec::new(),
         due: 7,
-        auth: Lookup::Absent,
+        auth: Fetched::NotRead,
         metrics: BTreeMap::new(),
     }
 }

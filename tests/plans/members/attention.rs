@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     report::status::State,
     value::{member::Role, metrics::MemberMetrics},
-    world::observed::{LeaseHolder, Lookup, Node, ResolvedIntent},
+    world::observed::{Fetched, LeaseHolder, Lookup, Node, ResolvedIntent},
 };
 
 use crate::{
@@ -93,7 +93,7 @@ fn members_that_share_one_of_three_zones_get_only_a_note() {
         let mut world = World::bootstrapped();
         let in_zone =
             |(number, zone): (usize, &&str)| Node { zone: Some((*zone).to_owned()), ..node(number) };
-        world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
+        world.live.nodes = Fetched::Found((1..).zip(zones).map(in_zone).collect());
         let report = world.report();
         assert_eq!(
             (report.state, report.attention),

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, plan},
-    world::observed::{DryRun, FailedRead, Journal, Lookup, Members, Pvc, journal::BootstrapRecord},
+    world::observed::{DryRun, FailedRead, Fetched, Journal, Lookup, Members, Pvc, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -104,7 +104,7 @@ fn first_pvc_is_replaced_with_an_allowance_if_the_new_placement_excludes_its_nod
         let mut world = interrupted_bootstrap(None);
         world.desired = stack(&format!("[placement]\nnode_selector.'kubernetes.io/hostname' = '{node}'\n"));
         world.pvcs().push(unmarked(0));
-        world.live.volumes = Lookup::Found(vec![super::room::volume(1, false)]);
+        world.live.volumes = Fetched::Found(vec![super::room::volume(1, false)]);
         Vec::from_iter(world.plan().needs().data_loss)
     };
     assert_eq!(data_loss("node-2"), ["data-orders-0"]);
@@ -209,7 +209,7 @@ fn without_a_default_storage_class_the_stack_must_name_one() {
     assert_eq!(reasons(&world.plan()), []);
     // What runs has its volumes already.
     let mut world = World::bootstrapped();
-    world.live.storage_classes = Lookup::Found(Vec::new());
+    world.live.storage_classes = Fetched::Found(Vec::new());
     assert!(world.plan().is_empty());
 }
 

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     report::status::State,
-    world::observed::{Budget, DryRun, Lookup, Volume},
+    world::observed::{Budget, DryRun, Fetched, Volume},
 };
 use serde_json::{Value, json};
 
@@ -52,8 +52,8 @@ fn full_quota_is_no_obstacle_because_the_evicted_pod_frees_its_share() {
 #[test]
 fn missing_permissions_are_noted_but_need_no_attention() {
     let mut world = with_dry_run(DryRun::Failed("cannot create pods".into()));
-    world.live.budgets = Some(Lookup::Failed("not allowed to list PodDisruptionBudgets".into()));
-    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.budgets = Fetched::Failed("not allowed to list PodDisruptionBudgets".into());
+    world.live.nodes = Fetched::Failed("not allowed to list nodes".into());
     let status = world.report();
     assert_eq!(
         status.notes.texts(),
@@ -68,7 +68,7 @@ fn missing_permissions_are_noted_but_need_no_attention() {
 fn with_lost_label(placement: &str) -> World {
     let mut world = World::applied(&format!("{POOL}{placement}"));
     [1, 2].into_iter().for_each(|number| label(&mut world, number, "pool", "etcd"));
-    world.live.volumes = Lookup::Found((1..=3).map(|number| volume(number, false)).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(|number| volume(number, false)).collect());
     world
 }
 
@@ -79,7 +79,7 @@ fn add_spare_node(world: &mut World) {
 
 fn use_network_volumes(world: &mut World) {
     let anywhere = |number| Volume { nodes: Value::Null, ..volume(number, false) };
-    world.live.volumes = Lookup::Found((1..=3).map(anywhere).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(anywhere).collect());
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn member_with_a_network_volume_needs_a_spare_node_or_an_autoscaler() {
 fn unread_volume_is_not_assumed_to_reach_a_spare_node() {
     let mut world = with_lost_label("");
     add_spare_node(&mut world);
-    world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
+    world.live.volumes = Fetched::Failed("not allowed to list volumes".into());
     let status = world.report();
     assert_eq!(status.attention.texts(), NOTHING);
     assert_eq!(
@@ -145,7 +145,7 @@ fn with_budgets(mut world: World, teams: &[&str]) -> World {
         .budget
         .iter()
         .map(|own| Budget { name: own.key.name.clone(), selector: own.body["spec"]["selector"].clone() });
-    world.live.budgets = Some(Lookup::Found(own.chain(teams.iter().map(of_team)).collect()));
+    world.live.budgets = Fetched::Found(own.chain(teams.iter().map(of_team)).collect());
     world
 }
 
@@ -178,7 +178,7 @@ fn plan_judges_budgets_by_the_stack_file_and_status_by_the_cluster() {
 fn stack_without_its_own_budget_tolerates_one_other_budget_but_not_two() {
     let mut world = with_budgets(World::applied(&format!("{TEAM}[disruption]\nbudget = 'off'\n")), &["shop"]);
     assert_eq!(world.report().attention.texts(), NOTHING);
-    let Some(Lookup::Found(budgets)) = &mut world.live.budgets else { panic!("the budgets were read") };
+    let Fetched::Found(budgets) = &mut world.live.budgets else { panic!("the budgets were read") };
     budgets.push(Budget { name: "all".into(), selector: json!({}) });
     budgets.push(Budget { name: "none".into(), selector: Value::Null });
     let expected =

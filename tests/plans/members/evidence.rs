@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member_log::{Line, lines, most_relevant_lines},
     },
     world::observed::{
-        Event, Evidence, FailedProbe, LastExit, Lookup, Members, PodProblem, ProbeKind, journal::RunRecord,
+        Event, Evidence, FailedProbe, Fetched, LastExit, Members, PodProblem, ProbeKind, journal::RunRecord,
     },
 };
 use jiff::SignedDuration;
@@ -315,7 +315,7 @@ fn deleting_a_pvc_is_not_suggested_while_its_node_is_ready() {
         "name": "local-1", "claim": "etcd-orders/data-orders-1", "free": false, "on_demand": true, "emptied": true,
         "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [term] },
     });
-    world.live.volumes = Lookup::Found(vec![serde_json::from_value(volume).unwrap()]);
+    world.live.volumes = Fetched::Found(vec![serde_json::from_value(volume).unwrap()]);
     says(&world, &["Next: get the pod of orders-1 onto node-2"], &["delete pvc", "Last resort"]);
 }
 

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
     value::member::{Alarm, Id, Member},
     world::observed::{
-        Lookup,
+        Fetched,
         journal::{Replaced, ResolvedIntent, RunRecord, Snapshot},
     },
 };
@@ -219,7 +219,7 @@ fn member_cannot_be_replaced_if_it_is_unknown_or_leaving_or_the_only_one() {
 fn replacing_dead_members_requires_a_quorum_of_healthy_voters() {
     let dead = |members: usize, unresponsive: &[&str]| {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
-        world.live.nodes = Lookup::Found((1..=9).map(node).collect());
+        world.live.nodes = Fetched::Found((1..=9).map(node).collect());
         for name in unresponsive {
             world.etcd_state().statuses.insert((*name).into(), Err("timed out".into()));
             world.intent.replace.insert((*name).into());
@@ -363,7 +363,7 @@ fn corrupt_member_is_removed_before_other_live_voters() {
     let mut shrinks = World::of(5, THREE);
     shrinks.etcd_state().alarms = corrupt(0xa3);
     let mut one_is_dead = World::of(5, "[cluster]\nmembers = 5\n");
-    one_is_dead.live.nodes = Lookup::Found((1..=5).map(node).collect());
+    one_is_dead.live.nodes = Fetched::Found((1..=5).map(node).collect());
     one_is_dead.etcd_state().alarms = corrupt(0xa3);
     one_is_dead.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     one_is_dead.intent.replace = ["orders-1", "orders-3"].map(str::to_owned).into();

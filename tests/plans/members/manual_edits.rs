@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{Action, Tally},
     value::member::{Id, Member, Role},
-    world::observed::{Conflict, DryRun, Lookup},
+    world::observed::{Conflict, DryRun, Fetched},
 };
 use serde_json::json;
 
@@ -60,7 +60,7 @@ fn manual_scale_down_is_reverted_only_with_the_take_flag_for_replicas() {
 fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
     for (members, lost) in [(3, 2), (5, 3)] {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
-        world.live.nodes = Lookup::Found((1..=members).map(node).collect());
+        world.live.nodes = Fetched::Found((1..=members).map(node).collect());
         scaled_by_hand(&mut world, lost);
         take_replicas(&mut world);
         world.pods().truncate(lost);

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         command::Target,
         member::Id,
     },
-    world::observed::{Conflict, DryRun, Lookup, Members, Pod, Rejection, journal::RunRecord},
+    world::observed::{Conflict, DryRun, Fetched, Members, Pod, Rejection, journal::RunRecord},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -45,12 +45,12 @@ fn routed() -> World {
         endpoints.push(endpoint(&format!("10.0.0.{ordinal}"), &pod.name));
     }
     let slices = ["orders", "orders-peer"].map(|service| slice(service, CONTROLLER, endpoints.clone()));
-    world.live.network.slices = Lookup::Found(slices.into());
+    world.live.network.slices = Fetched::Found(slices.into());
     world
 }
 
 fn slices(world: &mut World) -> &mut Vec<Value> {
-    let Lookup::Found(slices) = &mut world.live.network.slices else { panic!("no slices") };
+    let Fetched::Found(slices) = &mut world.live.network.slices else { panic!("no slices") };
     slices
 }
 
@@ -94,10 +94,10 @@ fn healthy_status_lists_the_client_connectivity_checks_that_it_did_not_run() {
     let mut world = routed();
     let untried = "not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from shop`";
     says(&world, State::Healthy, &["links passed  Service, endpoints, members, quorum", untried]);
-    world.live.network.slices = Lookup::Failed("not allowed to list EndpointSlices".into());
+    world.live.network.slices = Fetched::Failed("not allowed to list EndpointSlices".into());
     says(&world, State::Healthy, &["passed  Service, members", "not checked   endpoints: not allowed"]);
-    world.live.network.policies = Lookup::Failed("not allowed to list NetworkPolicies".into());
-    world.live.network.rejections = Lookup::Failed("not allowed to read logs".into());
+    world.live.network.policies = Fetched::Failed("not allowed to list NetworkPolicies".into());
+    world.live.network.rejections = Fetched::Failed("not allowed to read logs".into());
     says(
         &world,
         State::Healthy,
@@ -151,7 +151,7 @@ fn status_suggests_unlabelling_a_copied_pod_even_without_endpoint_slices() {
     world.pods().push(copy);
     slices(&mut world).push(slice("orders", CONTROLLER, vec![endpoint("10.0.0.9", "copy")]));
     says(&world, State::Unhealthy, &["for pod copy", "label pod copy etcdctl-stack/stack-"]);
-    world.live.network.slices = Lookup::Failed("not allowed".into());
+    world.live.network.slices = Fetched::Failed("not allowed".into());
     says(&world, State::Unhealthy, &["also selects pod copy", "label pod copy etcdctl-stack/stack-"]);
 }
 
@@ -214,7 +214,7 @@ fn status_trusts_a_guard_report_of_an_unreachable_member_until_pod_readiness_cha
     let mut world = routed();
     let unreached = json!([{ "member": "orders-1", "address": "10.0.0.1:2379", "error": "timed out" }]);
     let obstacles = json!([{ "text": "its words", "is_of_access": false, "unreached": unreached }]);
-    world.live.guard_obstacles = Lookup::Found(serde_json::from_value(obstacles).unwrap());
+    world.live.guard_obstacles = Fetched::Found(serde_json::from_value(obstacles).unwrap());
     let words = [
         "connection: the guard gets no answer from orders-1 at 10.0.0.1:2379",
         "likely: the pod network to node-2",
@@ -244,7 +244,7 @@ fn status_notes_rejected_client_connections_with_their_reasons() {
     let (mut world, mut rejections) = (routed(), Rejection::in_log("orders-0", &log.concat(), str::to_owned));
     assert_eq!(rejections.len(), 3);
     rejections[0].pod = Some("shop/app".into());
-    world.live.network.rejections = Lookup::Found(rejections);
+    world.live.network.rejections = Fetched::Found(rejections);
     says(
         &world,
         State::Healthy,
@@ -259,7 +259,7 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
         json!({ "metadata": { "name": name, "namespace": "etcd-orders" }, "spec": spec })
     };
     let (mut world, closed) = (routed(), policy("closed", json!({ "podSelector": {} })));
-    world.live.network.policies = Lookup::Found(vec![closed.clone()]);
+    world.live.network.policies = Fetched::Found(vec![closed.clone()]);
     world.certificate(&world.desired.names.server_secret()).usage = Usage::Server;
     says(
         &world,
@@ -271,7 +271,7 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
     world.intent.verify = true;
     warns_of(&world.plan(), "NetworkPolicy closed");
     world.live.network.policies =
-        Lookup::Found(vec![closed, policy("open", json!({ "namespaceSelector": {} }))]);
+        Fetched::Found(vec![closed, policy("open", json!({ "namespaceSelector": {} }))]);
     assert_eq!(world.plan().warning_texts(), [""; 0]);
     world.pods()[2].missing_labels = vec!["a=b".into()];
     says(&world, State::Unhealthy, &["changed: NetworkPolicy etcd-orders/closed; it selects the members"]);
@@ -457,7 +457,7 @@ fn status_suggests_the_take_flag_for_a_foreign_env_var_only_once_clients_are_rej
     let message = "rejected connection on client endpoint";
     let entry = json!({ "msg": message, "remote-addr": "10.0.1.1:1", "error": "tls: no cipher suite" });
     world.live.network.rejections =
-        Lookup::Found(Rejection::in_log("orders-0", &format!("{NOW} {entry}"), str::to_owned));
+        Fetched::Found(Rejection::in_log("orders-0", &format!("{NOW} {entry}"), str::to_owned));
     says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "GODEBUG"]);
 }
 

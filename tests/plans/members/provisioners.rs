@@ -1,6 +1,6 @@
 //! Warnings about provisioners that often fail a first `apply`.
 
-use etcdctl_stack::world::observed::Lookup;
+use etcdctl_stack::world::observed::Fetched;
 
 use crate::harness::{
     warnings::WarningTexts,
@@ -19,7 +19,7 @@ fn minikube_provisioner_gets_a_warning_only_with_several_nodes() {
     let warns = |world| warnings(world, "k8s.io/minikube-hostpath").contains("storage-provisioner-rancher");
     assert!(warns(World::with_namespace()));
     let mut alone = World::with_namespace();
-    alone.live.nodes = Lookup::Found(vec![node(1)]);
+    alone.live.nodes = Fetched::Found(vec![node(1)]);
     assert!(!warns(alone));
 }
 

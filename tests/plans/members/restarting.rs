@@ -6,7 +6,7 @@ use std::assert_matches;
 use etcdctl_stack::{
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
     value::member::{Alarm, Role::Learner},
-    world::observed::{Evidence, Lookup, Members},
+    world::observed::{Evidence, Fetched, Members},
 };
 use serde_json::json;
 
@@ -145,12 +145,12 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
     // Its node does not report, but its peers may still reach it.
     world.pods()[0].ready = false;
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
+    let Fetched::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[0].ready = false;
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
     // It cannot be read, and there is no quorum to say who serves.
     let mut world = World::wanting(QUOTA);
-    world.live.nodes = Lookup::Failed("forbidden".into());
+    world.live.nodes = Fetched::Failed("forbidden".into());
     world.pods()[0].ready = false;
     world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
     world.etcd_state().linearizable = false;
@@ -178,7 +178,7 @@ fn small_cluster_without_nodes(members: usize, evidence: Evidence) -> World {
     if members == 1 {
         world.members = Members::Failed("connection refused".into());
     }
-    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.nodes = Fetched::Failed("not allowed to list nodes".into());
     world.live.evidence.insert(format!("orders-{last}"), evidence);
     world
 }

@@ -1,6 +1,6 @@
 //! Tests the plans that follow a run that was killed during a restart.
 
-use etcdctl_stack::world::observed::{Lookup, ResolvedIntent, Revision};
+use etcdctl_stack::world::observed::{Fetched, ResolvedIntent, Revision};
 use serde_json::json;
 
 use crate::harness::{
@@ -41,7 +41,7 @@ fn reverted_with_a_hook(tolerate: &str) -> World {
     add_hook(&mut world);
     world.keeps_template("orders-7d");
     world.live.revisions =
-        Lookup::Found(vec![Revision { name: TEMPLATE.into(), number: 1, owner: Some(uid(&key)), template }]);
+        Fetched::Found(vec![Revision { name: TEMPLATE.into(), number: 1, owner: Some(uid(&key)), template }]);
     world.pods()[2].revision = Some("orders-7d".into());
     world.desired = stack(tolerate);
     world

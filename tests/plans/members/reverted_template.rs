@@ -1,7 +1,7 @@
 //! Plans that revert an edited pod template. A member is not restarted if its ControllerRevision shows
 //! that it already runs the desired template.
 
-use etcdctl_stack::world::observed::{Lookup, Revision};
+use etcdctl_stack::world::observed::{Fetched, Revision};
 use serde_json::json;
 
 use crate::harness::{
@@ -35,7 +35,7 @@ impl World {
 
     pub fn revisions(&mut self) -> &mut Vec<Revision> {
         match &mut self.live.revisions {
-            Lookup::Found(revisions) => revisions,
+            Fetched::Found(revisions) => revisions,
             other => panic!("{other:?}"),
         }
     }
@@ -81,7 +81,7 @@ fn reverting_a_template_edit_on_a_single_member_needs_downtime_only_if_it_restar
 fn reverting_a_template_restarts_pods_not_proven_to_match_it() {
     let all = ["orders-2", "orders-1", "orders-0"];
     let table: [(&str, Change<'_>, &[&str]); 10] = [
-        ("they may not be listed", &|world| world.live.revisions = Lookup::Failed("forbidden".into()), &all),
+        ("they may not be listed", &|world| world.live.revisions = Fetched::Failed("forbidden".into()), &all),
         ("the history is too short", &|world| drop(world.revisions().remove(0)), &all),
         ("of another StatefulSet", &|world| world.revisions()[0].owner = Some("another".into()), &all),
         ("of nobody", &|world| world.revisions()[0].owner = None, &all),

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     plan::{CheckKind, CheckOutcome},
-    world::observed::{Lookup, Volume},
+    world::observed::{Fetched, Lookup, Volume},
 };
 use serde_json::{Value, json};
 
@@ -167,7 +167,7 @@ fn replacement_needs_a_node_that_satisfies_the_required_zone_spread() {
 fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
     let with = |two: Volume| {
         move |world: &mut World| {
-            world.live.volumes = Lookup::Found(vec![volume(1, true), two.clone(), volume(3, false)]);
+            world.live.volumes = Fetched::Found(vec![volume(1, true), two.clone(), volume(3, false)]);
         }
     };
     assert_eq!(why("", &with(volume(2, true))), None);
@@ -198,7 +198,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
 fn class_without_a_free_volume_is_named_instead_of_the_nodes() {
     let plan = replacing("[storage]\nclass = 'local'\n", &|world| {
         world.intent.replace.insert("orders-2".into());
-        world.live.volumes = Lookup::Found(Vec::new());
+        world.live.volumes = Fetched::Found(Vec::new());
     })
     .plan();
     let reason = "no free PersistentVolume of StorageClass `local` suits the new PVC of orders-1, and no provisioner \
@@ -230,11 +230,11 @@ fn fewer_members_are_only_suggested_if_there_are_at_least_five() {
 #[test]
 fn scale_up_warns_about_too_few_free_volumes() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
-    world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
+    world.live.volumes = Fetched::Found(vec![volume(1, true), volume(2, false)]);
     let plan = world.applicable_plan();
     let expected = "too few volumes: 1 suitable free volume for 2 new members";
     assert!(plan.warning_texts().iter().any(|warning| warning == expected), "{:?}", plan.warnings);
-    world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
+    world.live.volumes = Fetched::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
     assert!(!world.plan().warning_texts().concat().contains("free volume"));
 }
 
@@ -245,7 +245,7 @@ fn restart_is_blocked_if_placement_excludes_the_node_of_a_local_volume() {
     let restarting = |volumes: Lookup<Vec<Volume>>| {
         let mut world = World::wanting(file);
         [1, 3].iter().for_each(|number| label(&mut world, *number, "disk", "ssd"));
-        world.live.volumes = volumes;
+        world.live.volumes = volumes.into();
         world.plan()
     };
     let there = restarting(Lookup::Found((1..=3).map(|number| volume(number, false)).collect()));
@@ -259,7 +259,7 @@ fn restart_is_blocked_if_placement_excludes_the_node_of_a_local_volume() {
 /// Makes node-3 the only node with the label `pool = new`. Each of the first three nodes has one member's volume.
 fn with_new_pool(mut world: World) -> World {
     label(&mut world, 3, "pool", "new");
-    world.live.volumes = Lookup::Found((1..=3).map(|number| volume(number, false)).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(|number| volume(number, false)).collect());
     world
 }
 
@@ -328,7 +328,7 @@ fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
     let with = |free: Volume| {
         move |world: &mut World| {
             world.nodes().remove(1);
-            world.live.volumes = Lookup::Found(vec![volume(1, false), free.clone(), volume(3, false)]);
+            world.live.volumes = Fetched::Found(vec![volume(1, false), free.clone(), volume(3, false)]);
         }
     };
     assert_eq!(why(AUTOSCALER, &with(volume(2, true))), Some(OTHERS.to_owned()));
@@ -341,7 +341,7 @@ fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
 fn autoscaler_allows_moving_members_to_an_empty_node_pool_unless_volumes_are_local() {
     let moving = |file: &str, kind: fn(Volume) -> Volume| {
         let mut world = World::wanting(&format!("{file}node_selector = {{ pool = \"new\" }}\n"));
-        world.live.volumes = Lookup::Found((1..=3).map(|number| kind(volume(number, false))).collect());
+        world.live.volumes = Fetched::Found((1..=3).map(|number| kind(volume(number, false))).collect());
         world.plan().blocked.len()
     };
     assert_eq!(moving("[placement]\n", zonal), 4);

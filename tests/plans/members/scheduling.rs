@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{CheckKind, CheckOutcome, Remedy, remedy},
-    world::observed::{Lookup, Volume},
+    world::observed::{Fetched, Volume},
 };
 use serde_json::json;
 
@@ -28,7 +28,7 @@ fn spreading_out() -> World {
 fn new_anti_affinity_blocks_a_restart_if_the_volumes_share_a_node() {
     let mut world = spreading_out();
     let on_first_node = |number| Volume { nodes: volume(1, false).nodes, ..volume(number, false) };
-    world.live.volumes = Lookup::Found((1..=3).map(on_first_node).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(on_first_node).collect());
     let reason =
         "no node could run orders-2 again: 1 ruled out by pod anti-affinity; 2 without access to its volume";
     assert_eq!(reasons(&world.plan())[0], ("plan::no_node", reason));
@@ -38,7 +38,7 @@ fn new_anti_affinity_blocks_a_restart_if_the_volumes_share_a_node() {
 fn new_anti_affinity_allows_a_restart_only_if_every_member_finds_a_node() {
     let mut world = spreading_out();
     assert_eq!(reasons(&world.plan()), []);
-    world.live.nodes = Lookup::Found(vec![node(1), node(2)]);
+    world.live.nodes = Fetched::Found(vec![node(1), node(2)]);
     assert_eq!(reasons(&world.plan())[0].0, "plan::no_node");
 }
 
@@ -93,7 +93,7 @@ fn member_that_a_foreign_node_selector_keeps_pending_gets_the_flag_as_advice() {
 #[test]
 fn restart_lists_the_node_check_as_not_checked_if_nodes_cannot_be_listed() {
     let mut world = World::wanting("[etcd]\nlog_level = 'warn'\n");
-    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.nodes = Fetched::Failed("not allowed to list nodes".into());
     let plan = world.plan();
     assert!(
         plan.checks

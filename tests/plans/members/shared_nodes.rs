@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::WarningCode,
-    world::observed::{Lookup, Volume},
+    world::observed::{Fetched, Volume},
 };
 use serde_json::Value;
 
@@ -47,7 +47,7 @@ fn replacement_warns_if_the_only_free_volume_is_beside_another_member() {
     let mut world = replacing_the_last(World::applied(PREFERRED));
     assert_eq!(warning(&world), None);
     let spare = Volume { name: "spare".into(), ..volume(1, true) };
-    world.live.volumes = Lookup::Found((1..=3).map(|number| volume(number, false)).chain([spare]).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(|number| volume(number, false)).chain([spare]).collect());
     assert_eq!(warning(&world).as_deref(), Some(LOSES_QUORUM));
 }
 
@@ -55,7 +55,7 @@ fn replacement_warns_if_the_only_free_volume_is_beside_another_member() {
 fn restart_warns_if_it_moves_a_member_to_the_node_of_another() {
     let mut world = narrowed_to_two_nodes("");
     let anywhere = |number| Volume { nodes: Value::Null, ..volume(number, false) };
-    world.live.volumes = Lookup::Found((1..=3).map(anywhere).collect());
+    world.live.volumes = Fetched::Found((1..=3).map(anywhere).collect());
     assert_eq!(warning(&world).as_deref(), Some(LOSES_QUORUM));
 }
 
@@ -94,6 +94,6 @@ fn scale_up_says_how_many_members_one_node_takes_down_if_the_quorum_survives() {
 fn sharing_is_not_stated_as_a_fact_with_an_autoscaler_or_unread_nodes() {
     let mut world = replacing_the_last(narrowed_to_two_nodes("autoscaler = true\n"));
     assert_eq!(warning(&world), Some(LOSES_QUORUM.replace("will share", "may share")));
-    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.nodes = Fetched::Failed("not allowed to list nodes".into());
     assert_eq!(warning(&world), None);
 }

@@ -39,7 +39,7 @@ fn earlier() -> World {
     let etcd = &mut spec["template"]["spec"]["containers"][0];
     etcd["resources"]["limits"]["memory"] = json!("2Gi");
     etcd["env"].as_array_mut().expect("variables").retain(|variable| variable["name"] != "GOMEMLIMIT");
-    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
+    world.live.revisions = etcdctl_stack::world::observed::Fetched::Found(Vec::new());
     world.keeps_template(TEMPLATE);
     world.desired = adjust_to_live(&stack(""), &world.live);
     world
@@ -217,7 +217,7 @@ fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
     arguments.retain(|one| !one.to_string().contains("--max-wals"));
     let count = arguments.iter_mut().find(|one| one.to_string().contains("--snapshot-count"));
     *count.expect("it is always set") = json!("--snapshot-count=10000");
-    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
+    world.live.revisions = etcdctl_stack::world::observed::Fetched::Found(Vec::new());
     world.keeps_template(TEMPLATE);
     world
 }

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     desired::restore_pod,
-    world::observed::{DryRun, Lookup},
+    world::observed::{DryRun, Fetched},
 };
 use serde_json::json;
 
@@ -125,7 +125,7 @@ fn ambient(mut world: World, open_port: u16) -> World {
     world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
     let ingress = json!([{ "ports": [{ "port": open_port }] }]);
     let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
-    world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
+    world.live.network.policies = Fetched::Found(vec![json!({ "spec": spec })]);
     world
 }
 

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{CheckKind, CheckOutcome, Plan},
     value::object::Object,
-    world::observed::{DryRun, Lookup, Quota, Scope},
+    world::observed::{DryRun, Fetched, Quota, Scope},
 };
 use serde_json::json;
 
@@ -25,7 +25,7 @@ fn quota(amounts: &[(&str, &str, &str)]) -> Quota {
 }
 
 pub fn with(mut world: World, amounts: &[(&str, &str, &str)]) -> World {
-    world.live.quotas = Lookup::Found(vec![quota(amounts)]);
+    world.live.quotas = Fetched::Found(vec![quota(amounts)]);
     world
 }
 
@@ -144,7 +144,7 @@ fn scoped_resource_quota_applies_only_to_matching_pods() {
         let mut world = World::with_namespace();
         let what = scope.name.clone();
         world.live.quotas =
-            Lookup::Found(vec![Quota { scopes: vec![scope], ..quota(&[("pods", "0", "0")]) }]);
+            Fetched::Found(vec![Quota { scopes: vec![scope], ..quota(&[("pods", "0", "0")]) }]);
         assert_eq!(world.plan().is_applicable(), !counts, "{what}");
     }
 }
@@ -152,7 +152,7 @@ fn scoped_resource_quota_applies_only_to_matching_pods() {
 #[test]
 fn quota_check_is_skipped_when_quotas_cannot_be_listed() {
     let mut world = World::with_namespace();
-    world.live.quotas = Lookup::Failed("not allowed to list quotas".into());
+    world.live.quotas = Fetched::Failed("not allowed to list quotas".into());
     let plan = world.plan();
     assert!(plan.is_applicable());
     assert_eq!(outcome(&plan), Some((CheckOutcome::Unchecked, "not allowed to list quotas")));

@@ -19,7 +19,7 @@ fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
 
 fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
     let mut world = World::applied(&format!("[monitoring]\npod_monitor = true\nrules = true\n{labels}\n"));
-    world.live.prometheuses = listed;
+    world.live.prometheuses = listed.into();
     let status = world.report();
     assert!(!status.needs_attention());
     status.notes.texts().into_iter().filter(|note| note.contains("Prometheus")).collect()

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{adjust_to_live, drift},
     value::object::{Kind, ObjectKey},
-    world::observed::{DryRun, Lookup},
+    world::observed::{DryRun, Fetched},
 };
 use serde_json::json;
 
@@ -45,22 +45,22 @@ fn only_cron_jobs_raise_their_requests_to_the_minimum_of_a_limit_range() {
     let file = format!("{DEFRAGMENT}[guard]\nimage = 'tool'\n");
     let mut world = World::applied(&file);
     let before = adjust_to_live(&stack(&file), &world.live);
-    world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
+    world.live.limit_ranges = Fetched::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
     let fitted = adjust_to_live(&stack(&file), &world.live);
     assert_eq!(fitted.schedules[0].body.pointer(&format!("{RESOURCES}/requests/cpu")), Some(&json!("300m")));
     assert_eq!((fitted.stateful_set, fitted.guard), (before.stateful_set, before.guard));
 
     world.store(fitted.schedules[0].clone());
-    world.live.limit_ranges = Lookup::Failed("not allowed".into());
+    world.live.limit_ranges = Fetched::Failed("not allowed".into());
     assert_eq!(adjust_to_live(&stack(&file), &world.live).schedules, fitted.schedules);
-    world.live.limit_ranges = Lookup::Found(Vec::new());
+    world.live.limit_ranges = Fetched::Found(Vec::new());
     assert_eq!(adjust_to_live(&stack(&file), &world.live).schedules, before.schedules);
 }
 
 #[test]
 fn new_limit_range_is_a_pending_change_but_not_drift() {
     let mut world = World::applied(DEFRAGMENT);
-    world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
+    world.live.limit_ranges = Fetched::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
     world.desired = adjust_to_live(&stack(DEFRAGMENT), &world.live);
     assert_eq!(world.unchecked_plan().changes.len(), 1);
     assert_eq!(drift(&world.desired, &world.observed(), NOW).fields, []);

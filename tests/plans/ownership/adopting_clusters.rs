@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member::{Alarm, Id, Role},
     },
     world::observed::{
-        HelmRelease, Journal, Lookup, Members, Needs, PreviousOwner, StopHook,
+        Fetched, HelmRelease, Journal, Lookup, Members, Needs, PreviousOwner, StopHook,
         journal::{Adopted, Ending, Replaced, ResolvedIntent},
     },
 };
@@ -144,7 +144,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
     type Change<'a> = &'a dyn Fn(&mut World);
     let names = theirs().desired.names;
     let set = names.stateful_set();
-    let auth = |found: Lookup<Auth>| move |world: &mut World| world.etcd_state().auth = found.clone();
+    let auth = |found: Lookup<Auth>| move |world: &mut World| world.etcd_state().auth = found.clone().into();
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed(etcd::Error::Refused(etcd::NO_USER.to_owned()).to_string()));
@@ -281,9 +281,9 @@ fn auth_error_during_adoption_says_that_no_password_was_sent() {
         &stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")),
         &world.live,
     );
-    world.etcd_state().auth = Lookup::Failed("user name is empty".into());
+    world.etcd_state().auth = Fetched::Failed("user name is empty".into());
     assert!(format!("{:?}", world.plan().blocked).contains("instead of a password"));
-    world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    world.etcd_state().auth = Fetched::Found(Auth { enabled: true, ..Auth::default() });
     assert!(!format!("{:?}", world.plan().blocked).contains("password"));
 }
 

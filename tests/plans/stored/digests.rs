@@ -7,7 +7,7 @@ use etcdctl_stack::{
         member::{Id, Role},
         object::Kind,
     },
-    world::observed::{DryRun, Lookup},
+    world::observed::{DryRun, Fetched, Lookup},
 };
 use serde_json::json;
 
@@ -43,7 +43,7 @@ fn plan_digest_ignores_volatile_state_and_the_kubeconfig_context() {
             world.pods()[1].node = Some("node-9".into());
             world.pods()[1].restarts = 4;
         }),
-        ("nodes", &|world| world.live.nodes = Lookup::Failed("forbidden".into())),
+        ("nodes", &|world| world.live.nodes = Fetched::Failed("forbidden".into())),
         ("rights", &|world| {
             let right = world.live.rights[0].clone();
             world.live.rights.push(right);

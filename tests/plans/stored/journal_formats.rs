@@ -8,7 +8,7 @@ use etcdctl_stack::{
         guard::{Inactive, Waits, decide},
     },
     world::observed::{
-        Journal, Lookup,
+        Fetched, Journal,
         journal::{Account, Ending, FORMAT_VERSION, Unreadable},
     },
 };
@@ -142,7 +142,7 @@ fn migration_under_a_guard_is_blocked_until_the_guard_is_known_to_understand_it(
         assert_eq!(reasons(&world.plan()), []);
     }
     let mut world = guarded_before_migration();
-    world.live.guard_journal_format = Lookup::Found(FORMAT_VERSION.to_owned());
+    world.live.guard_journal_format = Fetched::Found(FORMAT_VERSION.to_owned());
     assert_eq!(reasons(&world.plan()), []);
 
     let mut world = guarded_before_migration();

@@ -10,7 +10,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::{
-        observed::{EtcdState, Lookup, Members, Traits},
+        observed::{EtcdState, Fetched, Lookup, Members, Traits},
         recording::{Recording, Unreadable},
     },
 };
@@ -94,7 +94,7 @@ fn actions(plan: &Plan) -> Vec<&Action> {
 /// Whether a part of a world that a recording needs could not be read.
 fn misses_something(world: &World) -> bool {
     let failed = |lookup: &Lookup<Object>| matches!(lookup, Lookup::Failed(_));
-    let no_users = |etcd_state: &EtcdState| matches!(etcd_state.auth, Lookup::Failed(_));
+    let no_users = |etcd_state: &EtcdState| matches!(etcd_state.auth, Fetched::Failed(_));
     matches!(&world.members, Members::Read(etcd_state) if no_users(etcd_state))
         || world.live.passwords.values().any(|found| matches!(found, Lookup::Failed(_)))
         || matches!(world.members, Members::Failed(_))
@@ -113,7 +113,7 @@ fn needs_more_than_is_recorded(world: &World) -> bool {
     if has_other_data
         || chosen
         || nodes.any(|node| node.traits != Some(Traits::default()))
-        || !world.live.volumes.is_absent()
+        || world.live.volumes != Fetched::Absent
         || world.live.previous_owner.found().is_some_and(|owner| !owner.pvcs_without_fs_group.is_empty())
     {
         return true;

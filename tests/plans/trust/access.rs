@@ -15,7 +15,7 @@ use etcdctl_stack::{
         object::{Kind, Named},
     },
     world::observed::{
-        DormantCluster, Lookup, Members, Password,
+        DormantCluster, Fetched, Lookup, Members, Password,
         journal::{AuthRecord, RunRecord},
     },
 };
@@ -60,7 +60,7 @@ pub fn before(rest: &str) -> World {
         world.live.secrets.insert(secret.object.key.clone(), crate::harness::worlds::good(&secret));
         world.store(secret.object);
     }
-    world.etcd_state().auth = Lookup::Found(Auth::default());
+    world.etcd_state().auth = Fetched::Found(Auth::default());
     world
 }
 
@@ -80,12 +80,12 @@ pub fn after(rest: &str) -> World {
         users: there.users.keys().map(made).collect(),
         ..AuthRecord::default()
     };
-    world.etcd_state().auth = Lookup::Found(there);
+    world.etcd_state().auth = Fetched::Found(there);
     world
 }
 
 pub fn there(world: &mut World) -> &mut Auth {
-    let Lookup::Found(auth) = &mut world.etcd_state().auth else { panic!("it was read") };
+    let Fetched::Found(auth) = &mut world.etcd_state().auth else { panic!("it was read") };
     auth
 }
 
@@ -174,7 +174,7 @@ fn applied_users_and_roles_need_no_further_changes() {
 fn stack_without_auth_ignores_existing_etcd_users() {
     let mut world = World::bootstrapped();
     let strangers = [("somebody".to_owned(), User::default())];
-    world.etcd_state().auth = Lookup::Found(Auth { users: strangers.into(), ..Auth::default() });
+    world.etcd_state().auth = Fetched::Found(Auth { users: strangers.into(), ..Auth::default() });
     let plan = world.plan();
     assert!(is_quiet(&plan) && plan.access.is_empty());
 }
@@ -411,7 +411,7 @@ fn operator_certificate_that_etcd_rejects_is_reissued_first() {
     let mut world = after(ORDERS);
     let operator = world.desired.names.operator_secret();
     world.certificate(&operator).subject = "app".into();
-    world.etcd_state().auth = Lookup::Failed("refused: permission denied".into());
+    world.etcd_state().auth = Fetched::Failed("refused: permission denied".into());
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.failed_reads);
     assert_eq!(
@@ -432,7 +432,7 @@ fn root_role_is_created_when_a_user_is_assigned_to_it() {
 #[test]
 fn user_changes_are_not_planned_while_etcd_cannot_be_queried() {
     let mut world = before(ORDERS);
-    world.etcd_state().auth = Lookup::Failed("no voter could be asked".into());
+    world.etcd_state().auth = Fetched::Failed("no voter could be asked".into());
     assert!(!world.plan().is_applicable());
     world.members = Members::NotRunning;
     world.pods().clear();

@@ -7,7 +7,7 @@ use etcdctl_stack::{
         binding::Bound,
         object::{Kind, ObjectKey},
     },
-    world::observed::Lookup,
+    world::observed::Fetched,
 };
 
 use crate::harness::{warnings::WarningTexts, worlds::World};
@@ -19,7 +19,7 @@ const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace
 fn outdated_app_secret_is_not_updated_if_no_password_is_available_for_it() {
     for has_password in [true, false] {
         let mut world = World::applied(COPIED);
-        world.etcd_state().auth = Lookup::Found(Auth::default());
+        world.etcd_state().auth = Fetched::Found(Auth::default());
         let bound = Bound { exists: true, is_ours: true, has_password, ..Bound::default() };
         world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
         // A recording does not say what is in a copy.
@@ -34,7 +34,7 @@ fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
     let file = format!("{COPIED}[guard]\nimage = 'tool:1'\nrepairs = ['certificates']")
         .replace(", password_secret = 'gone'", "");
     let says = |mut world: World| {
-        world.etcd_state().auth = Lookup::Found(Auth::default());
+        world.etcd_state().auth = Fetched::Found(Auth::default());
         world.plan().warning_texts().iter().any(|one| {
             one.contains("kubectl -n shop create rolebinding etcdctl-stack:etcd-orders:orders:etcd ")
         })

@@ -7,7 +7,7 @@ use super::*;
 use crate::{
     plan::{Plan, PlanInputs, adjust_to_live, plan, predict, reads},
     quickstart,
-    world::observed::{Observed, Traits},
+    world::observed::{Fetched, Observed, Traits},
 };
 
 const HOST: &str = "kubernetes.io/hostname";
@@ -23,22 +23,22 @@ fn stack_with(more: &str) -> (Desired, Observed) {
         let traits = Some(Traits { labels, taints: Vec::new() });
         Node { name: pool.to_owned(), zone: None, ready: true, schedulable: true, traits }
     };
-    observed.live.nodes = Lookup::Found(vec![node("old"), node("new")]);
+    observed.live.nodes = Fetched::Found(vec![node("old"), node("new")]);
     let desired = adjust_to_live(&quickstart::desired(more), &observed.live);
     observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
     (desired, observed)
 }
 
-fn volume_on(key: &str, value: &str) -> Option<Lookup<Volume>> {
+fn volume_on(key: &str, value: &str) -> Fetched<Volume> {
     let term = json!({ "matchExpressions": [{ "key": key, "operator": "In", "values": [value] }] });
     let body = json!({
         "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "",
         "nodes": { "nodeSelectorTerms": [term] },
     });
-    Some(Lookup::Found(serde_json::from_value(body).unwrap()))
+    Fetched::Found(serde_json::from_value(body).unwrap())
 }
 
-fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Option<Lookup<Volume>>) -> Plan {
+fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Fetched<Volume>) -> Plan {
     let mut observed = observed.clone();
     observed.live.backup_volume = backup_volume;
     plan(PlanInputs::new(desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH))
@@ -63,7 +63,7 @@ fn plan_warns_if_no_allowed_node_can_mount_the_backup_pvc() {
         assert!(has_reason, "{:?}", plan.warnings);
     }
     assert_eq!(result(&plan_for(&stack, volume_on(HOST, "new"))), None);
-    assert_eq!(result(&plan_for(&stack, Some(Lookup::Absent))), None);
+    assert_eq!(result(&plan_for(&stack, Fetched::Absent)), None);
 }
 
 #[test]
@@ -76,13 +76,16 @@ fn autoscaler_can_add_a_node_for_a_zonal_backup_pvc_but_not_for_a_local_one() {
 #[test]
 fn backup_pvc_is_not_checked_if_its_volume_or_the_nodes_are_unknown() {
     let mut stack = stack_with(&format!("{BACKUP}{NEW_POOL}"));
-    assert_eq!(result(&plan_for(&stack, None)), Some((CheckOutcome::Unchecked, NOBODY_ASKED.to_owned())));
-    let forbidden = Some(Lookup::Failed("no volumes".to_owned()));
+    assert_eq!(
+        result(&plan_for(&stack, Fetched::NotRead)),
+        Some((CheckOutcome::Unchecked, NOBODY_ASKED.to_owned()))
+    );
+    let forbidden = Fetched::Failed("no volumes".to_owned());
     assert_eq!(
         result(&plan_for(&stack, forbidden)),
         Some((CheckOutcome::Unchecked, "no volumes".to_owned()))
     );
-    stack.1.live.nodes = Lookup::Failed("no nodes".to_owned());
+    stack.1.live.nodes = Fetched::Failed("no nodes".to_owned());
     assert_eq!(
         result(&plan_for(&stack, volume_on(HOST, "old"))),
         Some((CheckOutcome::Unchecked, "no nodes".to_owned()))
@@ -97,7 +100,7 @@ fn backup_volume_is_only_read_for_a_plan_with_steps() {
         reads::missing_reads(plan, &Intent::default(), &stack.0, &stack.1, &done)
             .contains(&reads::Read::BackupVolume)
     };
-    let plan = plan_for(&stack, None);
+    let plan = plan_for(&stack, Fetched::NotRead);
     assert!(is_read(&plan));
     assert!(!is_read(&Draft { steps: Vec::new(), changes: Vec::new(), ..plan.into_draft() }));
 }

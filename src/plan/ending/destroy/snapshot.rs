@@ -252,7 +252,7 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Messa
     let who = run.who.split('/').next().unwrap_or_default();
     if live.has_snapshot {
         Ok(path.clone())
-    } else if let Some(Lookup::Failed(reason)) = &live.saved_snapshot {
+    } else if let Some(reason) = live.saved_snapshot.failure() {
         Err(message!(
             "{who} saved a snapshot to `{path}`, but it cannot be confirmed that the snapshot still exists: \
              {reason}. Fix that, {restart_advice} first, or delete the data without checking that snapshot: \

@@ -20,7 +20,7 @@ use crate::{
         repair::{EMPTY_VOLUME_RULE, Repair},
     },
     world::{
-        observed::{IdentityMismatch, Lookup, Members, guard::Unreached},
+        observed::{IdentityMismatch, Members, guard::Unreached},
         roster::{DataLossProof, MemberFacts},
     },
 };
@@ -104,8 +104,8 @@ pub fn unhealthy_without_proof<'a>(
                     None => context.roster.complaint(member)?,
                 },
             };
-            let explanation = match (&live.nodes, &live.volumes) {
-                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if member.is_volume_unreachable() => {
+            let explanation = match (live.nodes.known(), live.volumes.known()) {
+                (Err(why), _) | (_, Err(why)) if member.is_volume_unreachable() => {
                     format!(" ({why})")
                 }
                 _ if member.identity_mismatch() == Some(&IdentityMismatch::Unseen) => {

@@ -22,7 +22,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{HelmRelease, Live, Lookup, Members, Observed, Pod, PreviousOwner},
+        observed::{Fetched, HelmRelease, Live, Lookup, Members, Observed, Pod, PreviousOwner},
         roster::{MemberFacts, Roster},
         rules::stop_hooks::{Armed, how_to_disarm},
     },
@@ -277,26 +277,26 @@ fn no_quorum_refusal(observed: &Observed) -> Refusal {
 }
 
 /// Refuses the adoption if this tool cannot authenticate as `root`.
-fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
+fn auth_refusal(desired: &Desired, auth: &Fetched<Auth>) -> Option<Refusal> {
     let has_certificate = desired.names.existing.client.is_some();
     let has_password = desired.names.root_password().is_some();
     let (why, help) = match auth {
         // The read succeeded, so if we sent a certificate, the members accepted it for `root`.
-        Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
-        Lookup::Absent => return None,
-        Lookup::Failed(reason) if has_certificate => (
+        Fetched::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
+        Fetched::Absent | Fetched::NotRead => return None,
+        Fetched::Failed(reason) if has_certificate => (
             format!("this tool cannot log in to its members as `root`: {reason}"),
             "with TLS, this tool logs in with a certificate instead of a password. Configure the members \
              to verify client certificates, and set `tls.existing.operator_secret` to a Secret with a \
              certificate for `root`",
         ),
-        Lookup::Failed(reason) if has_password => (
+        Fetched::Failed(reason) if has_password => (
             format!("its members refuse the password of `root`: {reason}"),
             "check `inherited.root_password`",
         ),
         // The member has already reported its status over this connection, so a refusal is not about TLS.
         // Recordings store a failed read only as text, so the prefix is all that identifies a refusal.
-        Lookup::Failed(reason) if !reason.starts_with(REFUSED) => {
+        Fetched::Failed(reason) if !reason.starts_with(REFUSED) => {
             (format!("its members are reachable, but requests to them fail: {reason}"), RETRY_HELP)
         }
         _ => (

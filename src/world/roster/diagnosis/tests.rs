@@ -13,8 +13,8 @@ use crate::{
     value::member::{Alarm, Id, Role},
     world::{
         observed::{
-            DryRun, EtcdState, Journal, Lookup, Members, Node, Observed, Pod, PodProblem, Pvc, Traits,
-            journal::RecordedMember,
+            DryRun, EtcdState, Fetched, Journal, Lookup, Members, Node, Observed, Pod, PodProblem, Pvc,
+            Traits, journal::RecordedMember,
         },
         recording::Recording,
         roster::Roster,
@@ -217,19 +217,19 @@ impl Case {
     fn observed(self, desired: &Desired, Observed { mut live, .. }: Observed) -> Observed {
         let names = &desired.names;
         let tie = json!({ "key": "metadata.name", "operator": "In", "values": [self.node_of_volume] });
-        live.volumes = Lookup::Found(from_json(json!([{
+        live.volumes = Fetched::Found(from_json(json!([{
             "name": "volume", "claim": format!("ns/{}", names.pvc(0).name), "free": false, "emptied": true,
             "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [{ "matchFields": [tie] }] },
         }])));
         let class = json!({ "name": "grows", "is_default": true, "expandable": true, "binding_mode": "" });
-        live.storage_classes = Lookup::Found(vec![from_json(class)]);
+        live.storage_classes = Fetched::Found(vec![from_json(class)]);
         let mut set = desired.stateful_set.clone();
         set.body["spec"]["replicas"] = json!(3);
         live.objects.insert(names.stateful_set(), Lookup::Found(set));
         let of_pods = Lookup::Found(self.pod.iter().map(Pvc::of_pod).collect());
         live.pvcs = if self.in_pod { of_pods } else { self.pvcs };
         live.pods = Lookup::Found(self.pod.into_iter().collect());
-        (live.journal, live.nodes) = (Lookup::Found(self.journal), Lookup::Found(self.nodes));
+        (live.journal, live.nodes) = (Lookup::Found(self.journal), Fetched::Found(self.nodes));
         let refusal = (names.pod(0), DryRun::Rejected { message: "denied".into(), fields: Vec::new() });
         Observed {
             live,

@@ -5,7 +5,7 @@
 
 use crate::{
     value::quantity::Quantity,
-    world::observed::{ExpansionCause, Live, Lookup, Pvc},
+    world::observed::{ExpansionCause, Live, Pvc},
 };
 
 /// The first minor version of Kubernetes in which the feature `RecoverVolumeExpansionFailure` is on by default.
@@ -27,7 +27,7 @@ fn with_same_class<'a>(live: &'a Live, pvc: &'a Pvc) -> impl Iterator<Item = &'a
 /// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
 /// since the API server will reject an unsupported expansion anyway.
 pub fn has_expandable_class(live: &Live, pvc: &Pvc) -> bool {
-    let Lookup::Found(classes) = &live.storage_classes else { return true };
+    let Some(classes) = live.storage_classes.found() else { return true };
     classes.iter().any(|class| pvc.class.as_ref() == Some(&class.name) && class.expandable)
 }
 

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{Allowances, CheckKind, CheckOutcome, Ending, Flag, Plan},
     world::observed::{
-        Lookup, ResolvedIntent, Volume,
+        Fetched, Lookup, ResolvedIntent, Volume,
         journal::{RestoreSource, Restored},
     },
 };
@@ -35,7 +35,7 @@ pub fn on_volumes(file: &str, label: &str) -> World {
         serde_json::from_value(body).expect("a volume")
     };
     let mut world = World::wanting(file);
-    world.live.volumes = Lookup::Found(PVCS.into_iter().enumerate().map(volume).collect());
+    world.live.volumes = Fetched::Found(PVCS.into_iter().enumerate().map(volume).collect());
     world
 }
 
@@ -114,9 +114,9 @@ fn uninstalling(karpenter_api: Lookup<()>) -> World {
     let mut world = World::bootstrapped();
     world.intent.end = Some(Ending::Destroy);
     world.intent.skip_snapshot = true;
-    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
-    world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
-    world.live.karpenter_api = karpenter_api;
+    world.live.nodes = Fetched::Failed("not allowed to list nodes".into());
+    world.live.volumes = Fetched::Failed("not allowed to list volumes".into());
+    world.live.karpenter_api = karpenter_api.into();
     world
 }
 
@@ -143,7 +143,7 @@ fn cloud_disks_need_no_allowance_under_karpenter_even_if_nodes_are_unreadable() 
 #[test]
 fn unreadable_volumes_count_as_local_under_an_autoscaler() {
     let mut world = World::wanting(&format!("{AUTOSCALER}{HIBERNATE}"));
-    world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
+    world.live.volumes = Fetched::Failed("not allowed to list volumes".into());
     let plan = world.plan();
     assert!(
         plan.checks

@@ -5,7 +5,8 @@ use etcdctl_stack::{
     plan::{Action, Intent, Plan, adjust_to_live},
     value::{access::Auth, options::Started},
     world::observed::{
-        ForeignPod, GitOps, HelmRelease, Lookup, Needs, PartOfRelease, PreviousOwner, journal::Ending,
+        Fetched, ForeignPod, GitOps, HelmRelease, Lookup, Needs, PartOfRelease, PreviousOwner,
+        journal::Ending,
     },
 };
 use serde_json::json;
@@ -31,7 +32,7 @@ fn subchart_of(chart: &str, mut world: World) -> World {
     previous_owner(&mut world).charts = [chart.to_owned()].into();
     let release = previous_owner(&mut world).release.as_mut().expect("a release");
     release.part.as_mut().expect("a subchart").switch = Some("etcd.enabled".to_owned());
-    world.etcd_state().auth = Lookup::Found(Auth::default());
+    world.etcd_state().auth = Fetched::Found(Auth::default());
     world
 }
 
@@ -70,7 +71,7 @@ fn later_minor_version_of_a_known_chart_gets_the_values_and_the_advice_to_compar
 fn suggested_apisix_values_reference_the_root_password_secret() {
     let mut world = helm_release_of("apisix-2.14.0");
     world.desired = adjust_to_live(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
-    world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    world.etcd_state().auth = Fetched::Found(Auth { enabled: true, ..Auth::default() });
     let plan = world.plan();
     let login = r#""user":"root","existingSecret":"login","secretPasswordKey":"key""#;
     assert!(plan.warning_texts().concat().contains(login), "{:?} {:?}", plan.warnings, reasons(&plan));
