@@ -88,8 +88,8 @@ pub struct Target {
     pub cluster_uid: Lookup<String>,
 }
 
-/// The state that is read before any dry run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// The state that is read before any dry run. A recording keeps only part of it.
+#[derive(Clone, Debug, PartialEq)]
 pub struct Live {
     /// The Kubernetes cluster that the state was read from.
     pub target: Target,
@@ -108,25 +108,19 @@ pub struct Live {
     /// display them: values set by other tools may be secret.
     pub revisions: Fetched<Vec<Revision>>,
     /// The PVCs whose names the StatefulSet would use, sorted by name.
-    #[serde(rename = "claims")]
     pub pvcs: Lookup<Vec<Pvc>>,
     /// The StorageClasses of the cluster.
     pub storage_classes: Fetched<Vec<StorageClass>>,
     /// The nodes, if we are allowed to list them.
     pub nodes: Fetched<Vec<Node>>,
-    /// Whether the API server serves Karpenter's API group. Only read if the nodes cannot be listed. Not
-    /// serialized.
-    #[serde(skip)]
+    /// Whether the API server serves Karpenter's API group. Only read if the nodes cannot be listed.
     pub karpenter_api: Fetched<()>,
     /// The PersistentVolumes of the members' StorageClass, or `Absent` if they are dynamically provisioned. Only
     /// read if members need new volumes.
     pub volumes: Fetched<Vec<Volume>>,
-    /// The volumes that are known to be of the type `hostPath`, by name. They often have no node affinity. Not
-    /// serialized.
-    #[serde(skip)]
+    /// The volumes that are known to be of the type `hostPath`, by name. They often have no node affinity.
     pub host_path_volumes: BTreeSet<String>,
-    /// The provisioner of each PVC in the namespace that names one, by the PVC's name. Not serialized.
-    #[serde(skip)]
+    /// The provisioner of each PVC in the namespace that names one, by the PVC's name.
     pub provisioners: BTreeMap<String, String>,
     /// The quotas of the namespace, if we are allowed to list them.
     pub quotas: Fetched<Vec<Quota>>,
@@ -135,88 +129,60 @@ pub struct Live {
     /// What earlier runs recorded.
     pub journal: Lookup<Journal>,
     /// The UID of the journal's ConfigMap, which marks the stack's backups. `None` if there is no journal, or if the
-    /// UID is unknown. Not serialized.
-    #[serde(skip)]
+    /// UID is unknown.
     pub install_id: Option<String>,
     /// Whether this machine has the complete snapshot that the last run saved. Can also be true if the snapshot is in a
     /// bucket or on a PVC that could not be read.
     pub has_snapshot: bool,
-    /// Whether the last run's snapshot was found. Not serialized.
-    #[serde(skip)]
+    /// Whether the last run's snapshot was found.
     pub saved_snapshot: Fetched<()>,
     /// The stack's snapshots. Only listed if a restore may be needed, or if the plan shortens their retention.
-    #[serde(default)]
     pub snapshots: Snapshots,
-    /// The differences between the live keys and the keys to restore, if a comparison was requested. Not
-    /// serialized.
-    #[serde(skip)]
+    /// The differences between the live keys and the keys to restore, if a comparison was requested.
     pub keys: Option<Result<KeyChanges, NotCompared>>,
-    /// Events and log excerpts for each member that is not serving clients, by name. Not serialized.
-    #[serde(skip)]
+    /// Events and log excerpts for each member that is not serving clients, by name.
     pub evidence: BTreeMap<String, Evidence>,
     /// Who holds the lock, or held it last without releasing it.
     pub lease: Lookup<LeaseHolder>,
     /// The guard's most recent pause, which may have expired.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<guard::Pause>,
-    /// The pods whose cluster ID or member ID contradicts the journal, by name. Not serialized.
-    #[serde(skip)]
+    /// The pods whose cluster ID or member ID contradicts the journal, by name.
     pub identity_mismatches: BTreeMap<String, IdentityMismatch>,
-    /// The state of a move's source cluster, if it was queried. Not serialized.
-    #[serde(skip)]
+    /// The state of a move's source cluster, if it was queried.
     pub source: Option<Result<SourceState, SourceError>>,
-    /// The users and roles in the snapshot to restore, if the snapshot is a file. Not serialized.
-    #[serde(skip)]
+    /// The users and roles in the snapshot to restore, if the snapshot is a file.
     pub snapshot_auth: Option<crate::value::access::Auth>,
-    /// Whether the PVC named by `backup.claim` exists. Not serialized.
-    #[serde(skip)]
+    /// Whether the PVC named by `backup.claim` exists.
     pub backup_pvc: Fetched<()>,
-    /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound. Not serialized.
-    #[serde(skip)]
+    /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound.
     pub backup_volume: Fetched<Volume>,
-    /// The private keys in the Secret in `backup.secret`. Not serialized.
-    #[serde(skip)]
+    /// The private keys in the Secret in `backup.secret`.
     pub backup_keys: Fetched<PrivateKeyFacts>,
-    /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it. Not
-    /// serialized.
-    #[serde(skip)]
+    /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it.
     pub free_bytes: BTreeMap<String, Result<u64, String>>,
-    /// The Secrets that applications mount or have mounted, or why they cannot be read. Not serialized.
-    #[serde(skip)]
+    /// The Secrets that applications mount or have mounted, or why they cannot be read.
     pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
-    /// The problem that the last scheduled backup reported. Only read by `status`. Not serialized.
-    #[serde(skip)]
+    /// The problem that the last scheduled backup reported. Only read by `status`.
     pub backup_problem: Option<BackupProblem>,
-    /// The Jobs of the stack's CronJobs. Only read by `status`. Not serialized.
-    #[serde(skip)]
+    /// The Jobs of the stack's CronJobs. Only read by `status`.
     pub jobs: Jobs,
-    /// The known gaps in the change log. Only read by `status`. Not serialized.
-    #[serde(skip)]
+    /// The known gaps in the change log. Only read by `status`.
     pub log_gaps: Vec<LogGap>,
-    /// Whether the guard has permission to list nodes and volumes. Not serialized.
-    #[serde(skip)]
+    /// Whether the guard has permission to list nodes and volumes.
     pub guard_view: guard::ClusterView,
-    /// The problems that block the guard, according to the guard itself. `Absent` if no guard is running. Not
-    /// serialized.
-    #[serde(skip)]
+    /// The problems that block the guard, according to the guard itself. `Absent` if no guard is running.
     pub guard_obstacles: Fetched<Vec<guard::Obstacle>>,
-    /// The newest journal format that the running guard understands. Only read before a migration. Not serialized.
-    #[serde(skip)]
+    /// The newest journal format that the running guard understands. Only read before a migration.
     pub guard_journal_format: Fetched<String>,
-    /// The network path from the applications to the members. Not serialized.
-    #[serde(skip)]
+    /// The network path from the applications to the members.
     pub network: Network,
-    /// The cluster's Prometheus objects. Not serialized.
-    #[serde(skip)]
+    /// The cluster's Prometheus objects.
     pub prometheuses: Fetched<Vec<Prometheus>>,
-    /// The entries of the namespace's LimitRanges. Not serialized.
-    #[serde(skip)]
+    /// The entries of the namespace's LimitRanges.
     pub limit_ranges: Fetched<Vec<serde_json::Value>>,
-    /// The PodDisruptionBudgets of the namespace. Not serialized.
-    #[serde(skip)]
+    /// The PodDisruptionBudgets of the namespace.
     pub budgets: Fetched<Vec<Budget>>,
     /// The previous tool's setup. `Absent` unless another tool has created the StatefulSet.
-    #[serde(rename = "former")]
     pub previous_owner: Lookup<PreviousOwner>,
     /// The kinds that the stack uses but whose CRDs are not installed.
     pub unknown_kinds: BTreeSet<Kind>,
@@ -433,8 +399,7 @@ impl LeaseHolder {
 }
 
 /// The result of a server-side dry run for one object.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq)]
 pub enum DryRun {
     /// The server would accept the object.
     Accepted {
@@ -494,13 +459,12 @@ pub struct Conflict {
 }
 
 /// Everything that a plan is based on.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Observed {
     /// The state that was read before the dry runs.
     pub live: Live,
     /// The dry-run result for each object. For a member's missing pod, the entry instead holds the response that the
     /// StatefulSet controller got when it last tried to create the pod.
-    #[serde(rename = "proposals")]
     pub dry_runs: BTreeMap<ObjectKey, DryRun>,
     /// What etcd reports.
     pub members: Members,

@@ -94,7 +94,7 @@ async fn no_observed_state_or_output_contains_a_secret() {
             let made = plan(PlanInputs::new(&read.desired, &read.observed, &intent, NOW));
             assert!(!read.observed.dry_runs.is_empty());
             unmarked(&format!("{manager}: the plan"), &format!("{:?}", made));
-            unmarked(&format!("{manager}: what was observed"), &json!(read.observed).to_string());
+            unmarked(&format!("{manager}: what was observed"), &format!("{:?}", read.observed));
         }
         let observed = look(&reader, &wanted.stack).await.expect("what is there");
         unmarked(&format!("{manager}: a recording"), &format!("{observed:?}"));

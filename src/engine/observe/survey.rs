@@ -72,6 +72,13 @@ pub type SelectReads = fn(&Desired, &mut Observed, &Intent) -> Reads;
 /// A closure that stores the result of a read.
 type Update = Box<dyn FnOnce(&mut Observed) + Send>;
 
+/// Returns the [`Update`] that stores a value in a field of [`Live`].
+macro_rules! store {
+    ($($field:ident).+, $value:expr) => {
+        deferred_update($value, |observed, value| observed.live.$($field).+ = value.into())
+    };
+}
+
 impl<'a> Survey<'a> {
     pub fn new(reader: &Reader, intent: &'a Intent) -> Self {
         Survey {
@@ -213,9 +220,7 @@ impl<'a> Survey<'a> {
         Ok(match read {
             Read::Passwords => {
                 let Some(auth) = &stack.auth else { return Ok(no_update()) };
-                deferred_update(reader.passwords(&stack.namespace, auth).await?, |to, value| {
-                    to.live.passwords = value
-                })
+                store!(passwords, reader.passwords(&stack.namespace, auth).await?)
             }
             Read::Bindings => {
                 let read = crate::plan::bindings::all(desired, live).into_iter().map(|binding| async move {
@@ -228,36 +233,22 @@ impl<'a> Survey<'a> {
                     to.live.bound = value.into_iter().collect()
                 })
             }
-            Read::Kinds => deferred_update(reader.unknown_kinds(desired).await?, |to, value| {
-                to.live.unknown_kinds = value
-            }),
+            Read::Kinds => store!(unknown_kinds, reader.unknown_kinds(desired).await?),
             Read::LimitRanges => {
-                deferred_update(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
-                    to.live.limit_ranges = ranges.into()
-                })
+                store!(limit_ranges, reader.limit_ranges(&names.namespace).await?)
             }
             Read::Budgets => {
-                deferred_update(reader.disruption_budgets(&names.namespace).await?, |to, value| {
-                    to.live.budgets = value.into()
-                })
+                store!(budgets, reader.disruption_budgets(&names.namespace).await?)
             }
-            Read::GuardView => deferred_update(reader.guard_node_access(desired).await, |to, value| {
-                to.live.guard_view = value
-            }),
+            Read::GuardView => store!(guard_view, reader.guard_node_access(desired).await),
             Read::WholeGuardView => {
-                deferred_update(reader.guard_cluster_access(desired).await, |to, value| {
-                    to.live.guard_view = value
-                })
+                store!(guard_view, reader.guard_cluster_access(desired).await)
             }
             Read::GuardObstacles => {
-                deferred_update(super::guard::fetch_obstacles(reader, names).await, |to, value| {
-                    to.live.guard_obstacles = value.into()
-                })
+                store!(guard_obstacles, super::guard::fetch_obstacles(reader, names).await)
             }
             Read::GuardJournalFormat => {
-                deferred_update(super::guard::fetch_journal_format(reader, names).await, |to, value| {
-                    to.live.guard_journal_format = value.into()
-                })
+                store!(guard_journal_format, super::guard::fetch_journal_format(reader, names).await)
             }
             Read::Jobs => {
                 let (jobs, problem) = reader.scheduled_jobs(names).await;
@@ -267,16 +258,10 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::LogGaps => {
-                deferred_update(super::streamer::fetch_gaps(reader, desired).await, |to, value| {
-                    to.live.log_gaps = value
-                })
+                store!(log_gaps, super::streamer::fetch_gaps(reader, desired).await)
             }
-            Read::Prometheuses => deferred_update(reader.list_prometheus_instances().await, |to, value| {
-                to.live.prometheuses = value.into()
-            }),
-            Read::Slices => deferred_update(reader.endpoint_slices(names).await?, |to, value| {
-                to.live.network.slices = value.into()
-            }),
+            Read::Prometheuses => store!(prometheuses, reader.list_prometheus_instances().await),
+            Read::Slices => store!(network.slices, reader.endpoint_slices(names).await?),
             Read::Policies => {
                 let policies = reader.network_policies(&names.namespace).await?;
                 let has_foreign = policies
@@ -291,18 +276,12 @@ impl<'a> Survey<'a> {
             }
             Read::Rejections => {
                 let Some(pods) = live.pods.found() else { return Ok(no_update()) };
-                deferred_update(reader.rejected_clients(desired, pods).await, |to, value| {
-                    to.live.network.rejections = value.into()
-                })
+                store!(network.rejections, reader.rejected_clients(desired, pods).await)
             }
-            Read::Revisions => deferred_update(reader.controller_revisions(desired).await?, |to, value| {
-                to.live.revisions = value.into()
-            }),
+            Read::Revisions => store!(revisions, reader.controller_revisions(desired).await?),
             Read::PreviousOwner => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(no_update()) };
-                deferred_update(reader.previous_owner(names, set).await, |to, value| {
-                    to.live.previous_owner = value
-                })
+                store!(previous_owner, reader.previous_owner(names, set).await)
             }
             Read::ReleaseBeforeAdoption => {
                 deferred_update(reader.release_before_adoption(names, live).await, |to, value| {
@@ -327,9 +306,7 @@ impl<'a> Survey<'a> {
             }
             Read::Snapshots | Read::SnapshotsThoroughly => {
                 let effort = if read == Read::Snapshots { Effort::Quick } else { Effort::Thorough };
-                deferred_update(backups.list(live, stack, effort).await, |to, value| {
-                    to.live.snapshots = value
-                })
+                store!(snapshots, backups.list(live, stack, effort).await)
             }
             Read::Source => {
                 let journal = names.journal();
@@ -344,13 +321,13 @@ impl<'a> Survey<'a> {
             Read::SnapshotAuth => {
                 let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(no_update()) };
                 let file = snapshot::scratch::copy_of(Path::new(path)).unwrap_or_else(|| path.into());
-                deferred_update(snapshot::read_auth(&file), |to, value| to.live.snapshot_auth = value)
+                store!(snapshot_auth, snapshot::read_auth(&file))
             }
             Read::BackupPvc => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
-                deferred_update(found.map(drop), |to, value| to.live.backup_pvc = value.into())
+                store!(backup_pvc, found.map(drop))
             }
             Read::BackupVolume => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
@@ -363,9 +340,7 @@ impl<'a> Survey<'a> {
             }
             Read::BackupKeys => {
                 let Some(secret) = stack.private_key_secret() else { return Ok(no_update()) };
-                deferred_update(reader.backup_keys(&secret).await, |to, value| {
-                    to.live.backup_keys = value.into()
-                })
+                store!(backup_keys, reader.backup_keys(&secret).await)
             }
             Read::FreeSpace => {
                 // Skip unready pods, whose nodes may be unresponsive.
@@ -404,13 +379,11 @@ impl<'a> Survey<'a> {
                 // The pod that has looked for the final snapshot may still be terminating.
                 let pods = left.into_iter().flatten().chain(relay_pod_keys(names));
                 let ours: Vec<_> = live.objects.keys().cloned().chain(pvcs).chain(pods).collect();
-                deferred_update(reader.neighbours(names, &ours).await?, |to, value| {
-                    to.live.neighbours = value
-                })
+                store!(neighbours, reader.neighbours(names, &ours).await?)
             }
             Read::AdoptedStacks => {
                 let adopted = reader.adopted_stacks(names).await;
-                deferred_update(adopted, |to, value| to.live.neighbours.adopted = value)
+                store!(neighbours.adopted, adopted)
             }
             Read::Setbacks => {
                 let now = reader.to_server_time(clock());
@@ -419,10 +392,9 @@ impl<'a> Survey<'a> {
                     to.dry_runs.extend(refusals);
                 })
             }
-            Read::Evidence => deferred_update(
-                evidence(reader, names, observed, reader.to_server_time(clock())).await,
-                |to, value| to.live.evidence = value,
-            ),
+            Read::Evidence => {
+                store!(evidence, evidence(reader, names, observed, reader.to_server_time(clock())).await)
+            }
             Read::Surroundings => {
                 deferred_update(reader.surroundings(desired).await?, |to, apply| apply(&mut to.live))
             }
@@ -456,7 +428,7 @@ impl<'a> Survey<'a> {
                 let entry = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
                 deferred_update(entry, |to, value| to.dry_runs.extend([value]))
             }
-            Read::Nodes => deferred_update(reader.nodes().await?, |to, value| to.live.nodes = value.into()),
+            Read::Nodes => store!(nodes, reader.nodes().await?),
             Read::Volumes => {
                 let volumes = reader.volumes(desired).await?;
                 let host_paths = match volumes {

@@ -39,8 +39,7 @@ impl<T> Lookup<T> {
 }
 
 /// The result of a read that is only made if a command needs it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Fetched<T> {
     /// The read was skipped, so the value may or may not exist.
     #[default]

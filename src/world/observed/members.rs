@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::{Deserialize, Serialize};
-
 use super::Fetched;
 use crate::value::{
     access::Auth,
@@ -13,8 +11,7 @@ use crate::value::{
 };
 
 /// What etcd itself reports.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Members {
     /// There is no pod to query.
     NotRunning,
@@ -25,7 +22,7 @@ pub enum Members {
 }
 
 /// The cluster's status, as reported by its members.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdState {
     /// The member list.
     pub membership: Membership,
@@ -42,8 +39,7 @@ pub struct EtcdState {
     /// etcd's users and roles. They are not read if they are irrelevant to the stack, or if there is no quorum.
     pub auth: Fetched<Auth>,
     /// Each voter's metrics or the error from reading them, by pod name. The metrics show peer connections. Only read
-    /// for `status` and for plans that stop members. Not serialized.
-    #[serde(skip)]
+    /// for `status` and for plans that stop members.
     pub metrics: BTreeMap<String, Result<MemberMetrics, String>>,
 }
 

@@ -205,10 +205,15 @@ impl Case {
                 "terminating": false, "restarts": 0,
             })),
             is_refused: false,
-            etcd_state: from_json(json!({
-                "membership": { "cluster_id": cluster, "members": [member] }, "linearizable": true,
-                "statuses": { NAME: { "Ok": status } }, "alarms": [], "due": 0, "auth": "absent",
-            })),
+            etcd_state: Some(EtcdState {
+                membership: from_json(json!({ "cluster_id": cluster, "members": [member] })),
+                linearizable: true,
+                statuses: [(NAME.to_owned(), Ok(from_json(status)))].into(),
+                alarms: Vec::new(),
+                due: 0,
+                auth: Fetched::NotRead,
+                metrics: [].into(),
+            }),
             nodes: vec![Node { name: "node".into(), ready: true, traits, ..Node::default() }],
             node_of_volume: "node",
         }
