@@ -183,6 +183,9 @@ impl Recording {
     pub fn text(&self) -> String {
         let mut value = json!(self);
         value["format_version"] = json!(FORMAT_VERSION);
+        if let Some(journal) = value["journal"].as_object_mut() {
+            journal.retain(|field, _| field != "run" && field != "history");
+        }
         readable(&value)
     }
 

@@ -1,68 +1,29 @@
 //! The part of the journal that the next plan depends on. A recording omits the user and host of finished runs.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::{
-    value::{
-        key_restore::{KeyRestore, Origin},
-        member::{DataPlace, Id},
-        source::Moving,
-    },
+    value::key_restore::{KeyRestore, Origin},
     world::observed::{
-        DormantCluster, Inventory, Journal, ResolvedIntent,
-        guard::GuardRecord,
-        journal::{
-            AccountRecord, AuthRecord, BootstrapRecord, Ending, RecordedMember, RestoreSource, Restored,
-            RunRecord, Snapshot, UnknownFields, earlier,
-        },
-        template_record::TemplateRecord,
+        Journal, ResolvedIntent,
+        journal::{Ending, RestoreSource, Restored, RunRecord, Snapshot, UnknownFields, earlier},
     },
 };
 
 /// The journal, without its history.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub struct Past {
     /// The last run, if it finished its plan.
     finished: Option<Finished>,
     /// The last run, if it did not finish its plan.
     unfinished: Option<RunRecord>,
-    #[serde(rename = "founding")]
-    bootstrap: Option<BootstrapRecord>,
-    cluster_id: Option<Id>,
-    version: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    from_version: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    place: Option<DataPlace>,
-    members: BTreeMap<String, RecordedMember>,
-    inventory: Inventory,
-    #[serde(default, skip_serializing_if = "AuthRecord::is_empty")]
-    auth: AuthRecord,
-    #[serde(default, skip_serializing_if = "AccountRecord::is_empty")]
-    accounts: AccountRecord,
-    #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
-    data_dir: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    before: Option<String>,
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    left: BTreeSet<String>,
-    #[serde(rename = "set_aside", default, skip_serializing_if = "BTreeMap::is_empty")]
-    dormant_clusters: BTreeMap<String, DormantCluster>,
-    #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
-    guard: GuardRecord,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    moving: Option<Moving>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    expect_required_since: Option<Timestamp>,
-    #[serde(default, skip_serializing_if = "TemplateRecord::is_empty")]
-    template_change: TemplateRecord,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     needs_migration: bool,
+    /// The rest of the journal.
+    #[serde(flatten)]
+    rest: Journal,
 }
 
 /// What a recording keeps of a finished run.
@@ -79,32 +40,7 @@ impl Past {
     /// Extracts the part of the journal to record. The last run's snapshot is only included if `has_snapshot` says that
     /// the file is on this machine.
     pub fn of(journal: &Journal, has_snapshot: bool) -> Past {
-        // No `..` here, so that adding a journal field forces a decision on whether to record it.
-        let Journal {
-            run,
-            history: _,
-            bootstrap,
-            cluster_id,
-            version,
-            from_version,
-            place,
-            members,
-            inventory,
-            auth,
-            accounts,
-            data_dir,
-            before,
-            left,
-            dormant_clusters,
-            guard,
-            moving,
-            expect_required_since,
-            template_change,
-            failed_backup_test: _,
-            unknown: _,
-            needs_migration,
-        } = journal.clone();
-        let (finished, unfinished) = match run {
+        let (finished, unfinished) = match journal.run.clone() {
             Some(RunRecord { finished_at: Some(at), resolved_intent, snapshot, .. }) => {
                 let end = resolved_intent.end;
                 let keeps_snapshot = has_snapshot && end == Some(Ending::Destroy);
@@ -130,28 +66,15 @@ impl Past {
             }
             None => (None, None),
         };
-        Past {
-            finished,
-            unfinished,
-            bootstrap,
-            cluster_id,
-            version,
-            from_version,
-            place,
-            members,
-            inventory,
-            auth,
-            accounts,
-            data_dir,
-            before,
-            left,
-            dormant_clusters,
-            guard,
-            moving,
-            expect_required_since,
-            template_change,
-            needs_migration,
-        }
+        let rest = Journal {
+            run: None,
+            history: Vec::new(),
+            failed_backup_test: None,
+            unknown: UnknownFields::new(),
+            needs_migration: false,
+            ..journal.clone()
+        };
+        Past { finished, unfinished, needs_migration: journal.needs_migration, rest }
     }
 
     /// Migrates a journal that an earlier release has recorded. `beside` holds the recorded objects.
@@ -167,29 +90,8 @@ impl Past {
 
     /// Rebuilds the journal from the recorded fields.
     pub fn journal(&self) -> Journal {
-        let past = self.clone();
-        Journal {
-            run: past.unfinished.or_else(|| past.finished.map(rebuild_finished_run)),
-            bootstrap: past.bootstrap,
-            cluster_id: past.cluster_id,
-            version: past.version,
-            from_version: past.from_version,
-            place: past.place,
-            members: past.members,
-            inventory: past.inventory,
-            auth: past.auth,
-            accounts: past.accounts,
-            data_dir: past.data_dir,
-            before: past.before,
-            left: past.left,
-            dormant_clusters: past.dormant_clusters,
-            guard: past.guard,
-            moving: past.moving,
-            expect_required_since: past.expect_required_since,
-            template_change: past.template_change,
-            needs_migration: past.needs_migration,
-            ..Journal::default()
-        }
+        let Past { finished, unfinished, needs_migration, rest } = self.clone();
+        Journal { run: unfinished.or_else(|| finished.map(rebuild_finished_run)), needs_migration, ..rest }
     }
 }
 

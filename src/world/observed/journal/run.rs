@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// One run of `apply`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunRecord {
     /// The digest that was approved.
     pub digest: String,
@@ -67,25 +67,7 @@ pub struct RunRecord {
 impl RunRecord {
     /// Returns an empty run with this start time.
     pub fn started(started_at: Timestamp) -> Self {
-        RunRecord {
-            digest: String::new(),
-            actions: Vec::new(),
-            removed: BTreeSet::new(),
-            fields_set_by_others: BTreeSet::new(),
-            who: String::new(),
-            tool_version: String::new(),
-            started_at,
-            finished_at: None,
-            earliest_start: None,
-            resolved_intent: ResolvedIntent::default(),
-            summary: String::new(),
-            audit: None,
-            steps: StepCount::default(),
-            snapshot: None,
-            stack: String::new(),
-            settings_before: None,
-            unknown: UnknownFields::new(),
-        }
+        RunRecord { started_at, ..RunRecord::default() }
     }
 
     /// Whether the guard started this run.
