@@ -68,63 +68,31 @@ pub enum Ended {
 
 /// Lists the runs in a journal. `holder` is the current lock holder, if any.
 pub fn history(stack: &str, namespace: &str, journal: &Journal, holder: Option<&LeaseHolder>) -> History {
-    let current = journal.run.as_ref().map(|run| latest_run_entry(run, holder));
+    let current = journal.run.clone().map(|run| {
+        let holds_lock = holder.is_some_and(|holder| holder.identity == run.who);
+        entry(run.into(), if holds_lock { Ended::GoesOn } else { Ended::Stopped })
+    });
+    let earlier = journal.history.iter().map(|run| entry(run.clone(), Ended::Stopped));
     History {
         stack: stack.to_owned(),
         namespace: namespace.to_owned(),
-        runs: current.into_iter().chain(journal.history.iter().map(past_run_entry)).collect(),
+        runs: current.into_iter().chain(earlier).collect(),
     }
 }
 
-fn latest_run_entry(run: &RunRecord, holder: Option<&LeaseHolder>) -> Entry {
-    let RunRecord { digest, actions: _, who, tool_version, started_at, finished_at, .. } = run;
-    let in_progress = holder.is_some_and(|holder| holder.identity == *who);
+fn entry(run: PastRun, if_unfinished: Ended) -> Entry {
     Entry {
-        started_at: *started_at,
-        finished_at: *finished_at,
-        who: who.clone(),
-        digest: digest.clone(),
-        tool_version: tool_version.clone(),
+        ended: if run.finished_at.is_some() { Ended::Finished } else { if_unfinished },
+        started_at: run.started_at,
+        finished_at: run.finished_at,
+        who: run.who,
+        digest: run.digest,
+        tool_version: run.tool_version,
         steps: run.steps,
-        ended: match finished_at {
-            Some(_) => Ended::Finished,
-            None if in_progress => Ended::GoesOn,
-            None => Ended::Stopped,
-        },
-        summary: run.summary.clone(),
-        audit: run.audit.clone(),
-        snapshot: run.snapshot.clone(),
-        repairs: run.resolved_intent.repairs.clone(),
-    }
-}
-
-fn past_run_entry(run: &PastRun) -> Entry {
-    let PastRun {
-        digest,
-        who,
-        tool_version,
-        started_at,
-        finished_at,
-        summary,
-        audit,
-        steps,
-        snapshot,
-        repairs,
-        unknown: _,
-    } = run.clone();
-    let ended = if finished_at.is_some() { Ended::Finished } else { Ended::Stopped };
-    Entry {
-        started_at,
-        finished_at,
-        who,
-        digest,
-        tool_version,
-        steps,
-        ended,
-        summary,
-        audit,
-        snapshot,
-        repairs,
+        summary: run.summary,
+        audit: run.audit,
+        snapshot: run.snapshot,
+        repairs: run.repairs,
     }
 }
 

@@ -24,7 +24,7 @@ use crate::{
         Conflict,
         audit::{Audit, ChangedNames},
         journal::{
-            self, Account, Ending, Journal, PastRun, RecordedMember, StepCount, UnknownFields,
+            self, Account, Ending, Journal, RecordedMember, StepCount, UnknownFields,
             earlier::TEMPLATE_ANNOTATION,
         },
     },
@@ -352,7 +352,7 @@ fn set_current_run(journal: &mut Journal, mut run: journal::RunRecord) {
         // Runs that changed nothing are dropped, except for a user run that is followed by a repair. The journal must
         // always contain the latest user run.
         if last.steps.all > 0 || last.audit.is_some() || run.is_repair() && !last.is_repair() {
-            journal.history.insert(0, history_entry(last));
+            journal.history.insert(0, last.into());
         }
         // Count repairs and user runs separately, so that frequent repairs cannot push user runs out of the history.
         let mut user_runs = 0;
@@ -364,41 +364,6 @@ fn set_current_run(journal: &mut Journal, mut run: journal::RunRecord) {
         });
     }
     journal.run = Some(run);
-}
-
-fn history_entry(run: journal::RunRecord) -> PastRun {
-    let journal::RunRecord {
-        digest,
-        actions: _,
-        removed: _,
-        fields_set_by_others: _,
-        who,
-        tool_version,
-        started_at,
-        finished_at,
-        earliest_start: _,
-        resolved_intent,
-        summary,
-        audit,
-        steps,
-        snapshot,
-        stack: _,
-        settings_before: _,
-        unknown,
-    } = run;
-    PastRun {
-        digest,
-        who,
-        tool_version,
-        started_at,
-        finished_at,
-        summary,
-        audit,
-        steps,
-        snapshot,
-        repairs: resolved_intent.repairs,
-        unknown,
-    }
 }
 
 #[cfg(test)]

@@ -136,3 +136,21 @@ pub struct PastRun {
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
+
+impl From<RunRecord> for PastRun {
+    fn from(run: RunRecord) -> Self {
+        PastRun {
+            digest: run.digest,
+            who: run.who,
+            tool_version: run.tool_version,
+            started_at: run.started_at,
+            finished_at: run.finished_at,
+            summary: run.summary,
+            audit: run.audit,
+            steps: run.steps,
+            snapshot: run.snapshot,
+            repairs: run.resolved_intent.repairs,
+            unknown: run.unknown,
+        }
+    }
+}
