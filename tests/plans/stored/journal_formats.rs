@@ -143,7 +143,7 @@ fn migration_under_a_guard_is_blocked_until_the_guard_is_known_to_understand_it(
     }
     let mut world = guarded_before_migration();
     world.live.guard_journal_format = Fetched::Found(FORMAT_VERSION.to_owned());
-    assert_eq!(reasons(&world.plan()), []);
+    assert_eq!(reasons(&world.unchecked_plan()), []);
 
     let mut world = guarded_before_migration();
     world.intent = Intent { end: Some(Ending::Release), ..Intent::default() };

@@ -208,8 +208,8 @@ fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
         (&merged, "damaged"),
         (&without, "damaged"),
         (&version("2.0"), "newer"),
-        (&version("1.12").replace("\"pods\":", "\"pots\":"), "newer"),
-        (&version("1.12"), "fine"),
+        (&version("1.13").replace("\"pods\":", "\"pots\":"), "newer"),
+        (&version("1.13"), "fine"),
     ] {
         assert_eq!(why(text), wanted);
     }

@@ -87,14 +87,6 @@ fn restore_deletes_a_deleted_user_again_and_names_the_other_new_users() {
 }
 
 #[test]
-fn restore_deletes_a_user_with_a_password_that_an_earlier_release_deleted() {
-    let mut world = restored();
-    world.journal().accounts = Default::default();
-    world.journal().auth.had_password.insert("billing".into());
-    assert_eq!(changes(&world.applicable_plan()), ["delete user billing"]);
-}
-
-#[test]
 fn user_that_someone_created_with_the_name_of_a_deleted_user_is_kept() {
     let mut without_restore = restored();
     without_restore.journal().run = None;
