@@ -1,6 +1,8 @@
 //! Tests compatibility with earlier releases of the tool. `tests/run soak-releases` builds their binaries
 //! in the directory that `EARLIER_RELEASES` names.
 
+mod migration;
+
 use std::{env, path::PathBuf, process::Command};
 
 use crate::data::{
@@ -199,10 +201,4 @@ fn soak_backups_from_before_install_marks_are_still_pruned_and_restored() {
     place.write(&file(IMAGE));
     place.apply(&[&["--restore", "latest"], &ALLOWED[..]].concat());
     assert_eq!(has(&place, "key"), "eight");
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
-fn soak_binary_and_guard_from_before_revocations_refuse_a_stack_that_has_one() {
-    crate::trust::revocation::earlier_release_leaves_a_revocation_alone("d0c24ed");
 }

@@ -273,8 +273,15 @@ fn soak_rollback_names_a_backup_job_that_is_stuck_with_the_edit() {
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_rollback_of_an_earlier_release_that_was_killed_is_finished() {
+    // The first records a rollback when it begins, and the second when it ends.
+    for release in ["d0c24ed", "7b646fe"] {
+        killed_rollback_is_finished(release);
+    }
+}
+
+fn killed_rollback_is_finished(release: &str) {
     let mut place = Place::new("halfway", &members(3));
-    let current = std::mem::replace(&mut place.program, binary("d0c24ed"));
+    let current = std::mem::replace(&mut place.program, binary(release));
     place.apply(&[]);
     let before = template(&place);
     let load = Load::start(&place);
@@ -290,5 +297,6 @@ fn soak_rollback_of_an_earlier_release_that_was_killed_is_finished() {
     place.apply(&[]);
     place.is_settled(3);
     assert_eq!(template(&place), before);
+    assert!(!place.kubectl(&["get", "services", "-o", "yaml"]).expect(0).stdout.contains("template-change"));
     require_no_lost_write(load);
 }

@@ -23,14 +23,13 @@ use crate::{
         snapshots::{ALLOWED, saved},
         typing::after,
     },
-    members::earlier::{binary, load_image},
     process::Process,
 };
 
-const API: &str = "[[tls.users]]\nname = \"api\"\n";
-const WEB: &str = "[[tls.users]]\nname = \"web\"\n";
-const REMOVE_API: [&str; 2] = ["--allow-delete", "Secret/orders-user-api"];
-const GUARD: &str = "[guard]\nimage = \"etcdctl-stack\"\nrepairs = [\"certificates\"]\n";
+pub const API: &str = "[[tls.users]]\nname = \"api\"\n";
+pub const WEB: &str = "[[tls.users]]\nname = \"web\"\n";
+pub const REMOVE_API: [&str; 2] = ["--allow-delete", "Secret/orders-user-api"];
+pub const GUARD: &str = "[guard]\nimage = \"etcdctl-stack\"\nrepairs = [\"certificates\"]\n";
 
 fn secret_text(place: &Place, secret: &str, key: &str) -> String {
     let bytes: ByteString =
@@ -39,7 +38,7 @@ fn secret_text(place: &Place, secret: &str, key: &str) -> String {
 }
 
 /// Returns a copy of a client's certificate and key, such as a leak would leave behind.
-fn copy_of(place: &Place, client: &str) -> Pair {
+pub fn copy_of(place: &Place, client: &str) -> Pair {
     pair_in(place, &format!("orders-user-{client}"))
 }
 
@@ -51,7 +50,7 @@ fn pair_in(place: &Place, secret: &str) -> Pair {
 }
 
 /// Starts the pod `client`, which has each copy under its name.
-fn start_clients(place: &Place, copies: &[(&str, &Pair)]) {
+pub fn start_clients(place: &Place, copies: &[(&str, &Pair)]) {
     place.kubectl(&["delete", "--ignore-not-found", "pod/client", "secret/copies"]).expect(0);
     let mut data = json!({ "ca.crt": secret_text(place, "orders-operator", "ca.crt") });
     for (name, pair) in copies {
@@ -81,7 +80,7 @@ fn put(place: &Place, copy: &str, host: &str, key: &str) -> Ended {
 
 /// Checks that every member accepts `web`, and refuses each of these copies.
 #[track_caller]
-fn only_web_connects(place: &Place, count: usize, refused: &[&str]) {
+pub fn only_web_connects(place: &Place, count: usize, refused: &[&str]) {
     thread::scope(|scope| {
         for ordinal in 0..count {
             scope.spawn(move || {
@@ -150,7 +149,7 @@ fn remove_under_load(place: &Place, remove: impl FnOnce()) {
 }
 
 /// Gives a client a certificate that is due for renewal and that no record names, and returns it.
-fn give_aged_certificate(place: &Place, client: &str) -> Pair {
+pub fn give_aged_certificate(place: &Place, client: &str) -> Pair {
     let text = fs::read_to_string(&place.file).expect("a stack file");
     let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
     let name = format!("orders-user-{client}");
@@ -168,7 +167,7 @@ fn give_aged_certificate(place: &Place, client: &str) -> Pair {
 }
 
 /// Lets the guard renew a client's certificate. Returns the certificate that it has replaced.
-fn renew_by_guard(place: &Place, client: &str) -> Pair {
+pub fn renew_by_guard(place: &Place, client: &str) -> Pair {
     let aged = give_aged_certificate(place, client);
     place.kubectl(&["delete", "pods", "-l", "app.kubernetes.io/name=etcdctl-stack-guard"]).expect(0);
     wait_until("the guard renews the certificate", 120, || copy_of(place, client) != aged);
@@ -330,33 +329,4 @@ fn soak_malformed_or_missing_list_is_reported_and_rebuilt_without_a_quorum() {
     wait_until("the member starts", 180, || place.health() == true);
     only_web_connects(&place, 1, &["api"]);
     place.is_settled(1);
-}
-
-/// `tests/real/members/earlier.rs` runs this, because it needs the binary of that release.
-pub fn earlier_release_leaves_a_revocation_alone(release: &str) {
-    skip_unless_may_break!("a guard");
-    let guard = GUARD.replace("etcdctl-stack", &load_image(release));
-    let mut place = Place::new("orders", &format!("{}{guard}{API}{WEB}", members(3)));
-    let current = std::mem::replace(&mut place.program, binary(release));
-    place.apply(&[]);
-    start_clients(&place, &[("api", &copy_of(&place, "api")), ("web", &copy_of(&place, "web"))]);
-
-    place.program = current;
-    place.write(&format!("{}{guard}{WEB}", members(3)));
-    let applied = place.apply(&REMOVE_API);
-    println!("{}\n{}", applied.stdout, place.tool("status", &[]).stdout);
-    says(&applied, &["revoke 1 certificate of `api`", "an earlier release recorded no serial numbers"]);
-    let list = place.get("configmap", "orders-revoked-clients");
-
-    let aged = give_aged_certificate(&place, "web");
-    place.kubectl(&["delete", "pods", "-l", "app.kubernetes.io/name=etcdctl-stack-guard"]).expect(0);
-    let guard_log = || place.kubectl(&["logs", "deployment/orders-guard"]).stdout;
-    wait_until("the earlier guard refuses the journal", 120, || guard_log().contains("1.8"));
-    assert_eq!(copy_of(&place, "web"), aged);
-    place.program = binary(release);
-    for command in ["apply", "destroy", "release"] {
-        says(&place.tool(command, &["--auto-approve"]).expect(1), &["1.8"]);
-    }
-    assert_eq!(place.get("configmap", "orders-revoked-clients"), list);
-    only_web_connects(&place, 3, &["api"]);
 }
