@@ -14,6 +14,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
+use etcdctl_stack::world::observed::Journal;
 use serde_json::Value;
 
 /// The folder of each release.
@@ -47,6 +48,13 @@ fn text(file: &Path) -> String {
 
 fn json(file: &Path) -> Value {
     serde_json::from_str(&text(file)).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+/// Reads the journal in a folder as it was in its ConfigMap. The fixture has the journal as JSON instead of text.
+fn journal(state: &Path) -> Journal {
+    let mut data = json(&state.join("journal.json"));
+    data["journal"] = data["journal"].to_string().into();
+    Journal::from_stored(&data, &[]).unwrap_or_else(|error| panic!("{}: {error:?}", state.display()))
 }
 
 /// Today's binary, without a kubeconfig or a home.

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use etcdctl_stack::{report, world::observed::Journal};
+use etcdctl_stack::report;
 use serde_json::{Value, json};
 
 use crate::{entries, in_later_releases, items, json, json_output, lost, none, offline, releases, text};
@@ -85,8 +85,7 @@ fn helm_chart_keeps_the_values_and_defaults_of_earlier_releases() {
 fn commands_still_print_every_field_that_earlier_releases_printed() {
     for release in releases() {
         let healthy = release.join("healthy");
-        let journal: Journal =
-            serde_json::from_value(json(&healthy.join("journal.json"))["journal"].take()).expect("a journal");
+        let journal = crate::journal(&healthy);
         let today = [
             ("plan", offline(&healthy, "plan", &[])),
             ("status", offline(&healthy, "status", &[])),

@@ -13,7 +13,7 @@ use etcdctl_stack::{
     stack::parse_and_check,
     value::version::Version,
     world::{
-        observed::{Journal, Lookup, journal::Snapshot},
+        observed::{Lookup, journal::Snapshot},
         recording::Recording,
     },
 };
@@ -21,8 +21,8 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    entries, in_later_releases, items, json, json_output, lost, none, offline, offline_with, prolong,
-    releases, text,
+    entries, in_later_releases, items, journal, json, json_output, lost, none, offline, offline_with,
+    prolong, releases, text,
 };
 
 /// The folders with a healthy stack: the release's own example, and those that it created.
@@ -91,15 +91,35 @@ fn recordings_from_earlier_releases_load_without_losing_fields() {
     }
 }
 
+/// Returns the journal in a ConfigMap's data, with the facts that were stored around it where they belong today.
+fn with_facts_in_fields(mut data: Value) -> Value {
+    let parse = |text: &str| serde_json::from_str::<Value>(text).expect("JSON");
+    let mut journal = data["journal"].take();
+    for (key, place) in [("accounts.v1", ""), ("settings_before.v1", "/run")] {
+        if let Some(text) = data[key].as_str() {
+            journal.pointer_mut(place).expect("a place")[key.trim_end_matches(".v1")] = parse(text);
+        }
+    }
+    let history =
+        (0..journal["history"].as_array().map_or(0, Vec::len)).map(|index| format!("/history/{index}"));
+    for place in history.chain(["/run".to_owned()]) {
+        let run = journal.pointer_mut(&place).expect("a run");
+        let text = run["summary"].as_str().unwrap_or_default().to_owned();
+        if let Some((summary, audit)) = text.split_once("; audit.v1 ") {
+            run["summary"] = summary.into();
+            run["audit"] = parse(audit);
+        }
+    }
+    journal
+}
+
 #[test]
 fn journals_from_earlier_releases_load_without_losing_fields() {
     for state in created().into_iter().chain(unfinished()) {
         let file = state.join("journal.json");
-        let stored = &json(&file)["journal"];
-        let read: Journal =
-            serde_json::from_value(stored.clone()).unwrap_or_else(|error| panic!("{file:?}: {error}"));
+        let read = journal(&state);
         assert_eq!(read.unfinished().is_none(), created().contains(&state), "{file:?}");
-        none(&file, lost(stored, &json!(read)));
+        none(&file, lost(&with_facts_in_fields(json(&file)), &json!(read)));
     }
 }
 

@@ -7,9 +7,12 @@ use etcdctl_stack::{
         Intent,
         guard::{Inactive, Waits, decide},
     },
-    world::observed::{
-        Fetched, Journal,
-        journal::{Account, Ending, FORMAT_VERSION, Unreadable},
+    world::{
+        observed::{
+            Fetched, Journal,
+            journal::{Account, Ending, FORMAT_VERSION, Unreadable},
+        },
+        recording::Recording,
     },
 };
 use serde_json::{Value, json};
@@ -48,6 +51,20 @@ fn each_format_is_read_whole() {
         assert!(read.unknown.is_empty(), "{format}");
         journal["requires"] = json!([]);
         assert_eq!(rewritten(&stored, &[]), journal, "{format}");
+    }
+}
+
+#[test]
+fn recording_has_the_template_change_and_says_whether_the_journal_needs_a_migration() {
+    let text = fixture("recordings/1.12.json");
+    let recording = Recording::read(&text).unwrap();
+    assert_eq!(recording.text(), text);
+    let earlier =
+        Recording::read(include_str!("../../releases/7b646fe/unfinished/change/recording.json")).unwrap();
+    for (recording, needs_migration) in [(recording, false), (earlier, true)] {
+        let journal = recording.observed().live.journal.found().cloned().unwrap();
+        assert!(journal.template_change.trial.is_some());
+        assert_eq!(journal.needs_migration, needs_migration);
     }
 }
 
