@@ -4,21 +4,26 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, Draft, Intent},
     value::object::{Kind, Object},
-    world::observed::{Live, journal::FORMAT_VERSION},
+    world::observed::{Fetched, Live, journal::FORMAT_VERSION},
 };
 
 /// Blocks a plan that migrates the journal, unless the guard gets another image or says that it understands the new
 /// format.
 pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(image) = image_of_remaining_guard(desired, live, intent) else { return };
-    if live.guard_journal_format.found().is_some_and(|format| format == FORMAT_VERSION) {
-        return;
-    }
+    let evidence = match &live.guard_journal_format {
+        Fetched::Found(format) if format == FORMAT_VERSION => return,
+        Fetched::Found(format) => format!("only understands format {format}"),
+        Fetched::Absent => "is not running".to_owned(),
+        Fetched::NotRead => "was not asked".to_owned(),
+        Fetched::Failed(reason) => format!("did not confirm it: {reason}"),
+    };
     let reason = format!(
-        "`apply` would migrate the journal to format {FORMAT_VERSION}, but the guard's image `{image}` is not \
-         known to understand that format. The guard would stop making repairs"
+        "`apply` would migrate the journal to format {FORMAT_VERSION}. The guard would stop making repairs unless \
+         its image `{image}` understands that format, and the guard {evidence}"
     );
-    let help = "set `guard.image` to an image of this release, with a new tag. Under Helm, set `tool.image`";
+    let help = "set `guard.image` to an image of this release, with a new tag. Under Helm, set `tool.image`. In \
+                an emergency, remove `[guard]` for now, or use the release that last applied the stack";
     plan.blocked.push(Blocked::because(Code::GuardImage, reason, help).with_stack_key("guard.image"));
 }
 
