@@ -224,10 +224,9 @@ impl Error {
                 "wait for it to finish, or run {rollback}",
                 rollback = Command::helm(["--namespace", namespace, "rollback", release])
             ),
-            Error::NewerJournal { .. } => message!(
-                "upgrade etcdctl-stack, then repeat the command. If it runs in a pod, update `guard.image` or \
-                 the chart's `tool.image`"
-            ),
+            Error::NewerJournal { .. } => {
+                message!("upgrade etcdctl-stack, then repeat the command. Under Helm, update `tool.image`")
+            }
             Error::EarlierJournal(_) => {
                 message!("run {apply}, then repeat the command", apply = Command::plain_apply())
             }

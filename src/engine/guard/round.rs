@@ -40,7 +40,11 @@ struct StoodDown(Inactive, Message);
 impl From<Error> for StoodDown {
     fn from(error: Error) -> Self {
         match error {
-            Error::NewerJournal { .. } => StoodDown(Inactive::Mandate, error.message()),
+            Error::NewerJournal { .. } => StoodDown(
+                Inactive::Mandate,
+                message!("{problem}. Update `guard.image`", problem = error.message()),
+            ),
+            Error::EarlierJournal(_) => StoodDown(Inactive::Mandate, error.message()),
             Error::Forbidden(_) => StoodDown(Inactive::Forbidden, with_reapply_help(error.message())),
             _ => StoodDown(Inactive::Unreadable, error.message()),
         }
@@ -161,6 +165,9 @@ impl Guard<'_> {
             (Lookup::Absent, _) => return Err(gone(self.names.journal())),
             (_, Lookup::Absent) => return Err(gone(key)),
         };
+        if journal.needs_migration {
+            return Err(Error::EarlierJournal(self.names.journal()).into());
+        }
         let why = match approved(journal.run.as_ref().map_or("", |run| &run.stack), &mandate) {
             Ok(stack) => return Ok(Some(stack)),
             Err(why) => why,

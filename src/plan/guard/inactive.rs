@@ -70,11 +70,6 @@ pub fn inactive_reason(
     {
         return Some((Inactive::Unreadable, Some(message!("{failed_read}", failed_read))));
     }
-    if journal.needs_migration {
-        let apply = Command::plain_apply();
-        let message = message!("the journal has an earlier format. To migrate it, run {apply}", apply);
-        return Some((Inactive::Mandate, Some(message)));
-    }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
         if matches!(&live.lease, Lookup::Found(holder) if holder.holds_lock_at(now) && !is_guard(&holder.identity))
         {

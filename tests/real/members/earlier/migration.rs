@@ -77,9 +77,31 @@ fn soak_stack_of_the_last_release_is_migrated_whole_and_that_release_then_refuse
     place.is_settled(3);
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
+fn soak_guard_that_was_updated_first_leaves_the_migration_to_apply() {
+    skip_unless_may_break!("a guard");
+    let mut place = Place::new("orders", &format!("{}{GUARD}", members(1)));
+    let current = std::mem::replace(&mut place.program, binary(LAST_RELEASE));
+    place.apply(&[]);
+    let before = journal(&place);
+    wait_until("the guard refuses the journal", 120, || guard_log(&place).contains("earlier format"));
+    assert_eq!(journal(&place), before);
+
+    place.program = current;
+    place.apply(&[]);
+    assert_eq!(journal(&place)["data"]["format_version"], "2.0");
+    place
+        .kubectl(&["wait", "deployment/orders-guard", "--for=condition=Available", "--timeout=120s"])
+        .expect(0);
+}
+
+fn guard_log(place: &Place) -> String {
+    place.kubectl(&["logs", "deployment/orders-guard"]).stdout
+}
+
 fn earlier_guard_stops(place: &Place) {
-    let log = || place.kubectl(&["logs", "deployment/orders-guard"]).stdout;
-    wait_until("the earlier guard refuses the journal", 120, || log().contains("2.0"));
+    wait_until("the earlier guard refuses the journal", 120, || guard_log(place).contains("2.0"));
     let aged = give_aged_certificate(place, "web");
     let before = journal(place);
     wait_until("`status` names the image", 300, || {
