@@ -154,6 +154,13 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
     }
     remains.dedup();
     remains.extend(describe_stray_backups(run, &previous));
+    let restores_guard = objects.iter().any(|undo| undo.old.key == names.guard(Kind::Deployment));
+    if restores_guard && live.journal.found()?.needs_migration {
+        remains.push(
+            "the journal has been migrated, so the guard makes no repairs until you update `guard.image`"
+                .into(),
+        );
+    }
     let failure = failed_template(desired, run.ordinal, run.digest, run.helm.clone(), now);
     let mut record = TemplateRecord { failure: Some(failure.clone()), ..run.record.clone() };
     if let Some(trial) = &mut record.trial {
