@@ -56,7 +56,9 @@ impl State {
         if !journal.needs_migration {
             return Some(journal);
         }
-        let data = json!({ "format_version": "1.8", "journal": json!(journal).to_string() });
+        let mut fields = json!(journal);
+        let accounts = fields.as_object_mut()?.remove("accounts").map(|accounts| accounts.to_string());
+        let data = json!({ "format_version": "1.8", "journal": fields.to_string(), "accounts.v1": accounts });
         let beside = Vec::from_iter(self.objects.values().map(|object| &object.body));
         Some(Journal::from_stored(&data, &beside).expect("a journal"))
     }

@@ -38,14 +38,15 @@ impl Reader {
     ///
     /// As [`Reader::journal`], or any error from reading the objects that a migration needs.
     pub async fn whole_journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
-        let journal = self.journal(names).await?;
+        let key = names.journal();
+        let response = self.get(&key).await;
+        let journal = parse_response(&key, response.clone(), &[])?;
         if journal.found().is_none_or(|(_, version)| version.is_migrated) {
             return Ok(journal);
         }
         let service = self.get(&names.peer_service()).await?;
         let lease = self.get(&names.lease()).await?;
-        let key = names.journal();
-        parse_response(&key, self.get(&key).await, &Vec::from_iter(service.iter().chain(&lease)))
+        parse_response(&key, response, &Vec::from_iter(service.iter().chain(&lease)))
     }
 
     /// Lists stacks as `(namespace, name)`. `None` searches all namespaces.

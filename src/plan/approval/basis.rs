@@ -2,8 +2,8 @@
 //!
 //! The hashes cover what the reviewer saw and its inputs: the validated stack, the live and proposed objects,
 //! and the members. They leave out values that change on their own (resource versions, status, the leader) and
-//! values that depend on who runs the command and when (context names, permissions, the time). They contain none of
-//! our messages, so rewording one invalidates no approval.
+//! values that depend on who runs the command and when (context names, permissions, the time). They also leave out the
+//! wording of checks, warnings and errors, so rewording those invalidates no approval.
 
 use std::collections::BTreeMap;
 

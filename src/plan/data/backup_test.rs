@@ -18,7 +18,7 @@ use crate::{
     },
     world::{
         observed::{FailedTest, Live, ResolvedIntent},
-        rules::policies::isolates,
+        rules::{policies::isolates, restorer::OLDER_IMAGE},
     },
 };
 
@@ -71,7 +71,10 @@ pub fn unresolved_failure<'a>(
     last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
     let failed = live.failed_backup_test()?;
-    let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
+    // The streamer has fewer flags than the CronJob, so it can become Ready on an image that is too old.
+    let streamer =
+        live.object(&desired.names.streamer(Kind::Deployment)).filter(|_| failed.why != OLDER_IMAGE);
+    let streamer = streamer.map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
     let changes = conditions

@@ -48,6 +48,7 @@ pub struct KnownSnapshot {
 
 /// A backup test that failed during a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct FailedTest {
     /// When the test failed.
     pub at: Timestamp,

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// What runs have recorded about changes to the pod template.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct TemplateRecord {
     /// The change in progress. It is removed when a run finishes with healthy members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -19,6 +20,7 @@ pub struct TemplateRecord {
 
 /// A change to the pod template that has not reached every member yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Trial {
     /// The ControllerRevision of the template before the change.
     pub previous_revision: String,
@@ -44,6 +46,7 @@ pub struct Trial {
 
 /// One revision of a Helm release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct HelmRevision {
     /// The name of the release.
     pub release: String,
@@ -53,6 +56,7 @@ pub struct HelmRevision {
 
 /// A pod template with which a member could not start.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct FailedTemplate {
     /// The hash of the template.
     pub template: String,

@@ -1,7 +1,7 @@
 //! The part of the journal that the next plan depends on. A recording omits the user and host of finished runs.
 
 use jiff::Timestamp;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use serde_json::Value;
 
 use crate::{
@@ -22,8 +22,17 @@ pub struct Past {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     needs_migration: bool,
     /// The rest of the journal.
-    #[serde(flatten)]
+    #[serde(flatten, deserialize_with = "without_unknown_fields")]
     rest: Journal,
+}
+
+/// A recording has no list of required features, so a field that this version does not know may matter to a plan.
+fn without_unknown_fields<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Journal, D::Error> {
+    let journal = Journal::deserialize(deserializer)?;
+    match journal.unknown.keys().next() {
+        Some(field) => Err(D::Error::custom(format!("unknown field `{field}`"))),
+        None => Ok(journal),
+    }
 }
 
 /// What a recording keeps of a finished run.

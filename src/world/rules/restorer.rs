@@ -30,7 +30,7 @@ mod next;
 pub(crate) use next::{Next, Task, ToSend};
 
 /// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
-const OLDER_IMAGE: &str = "`backup.image` is from an earlier release, which cannot do this. Update `backup.image` \
+pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release, which cannot do this. Update `backup.image` \
     to an image of this release, with a new tag, and apply";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.

@@ -3,7 +3,10 @@
 
 use etcdctl_stack::{
     report::Outcome,
-    world::observed::{Journal, journal::PastRun},
+    world::observed::{
+        Journal,
+        journal::{Account, PastRun},
+    },
 };
 use serde_json::json;
 
@@ -21,6 +24,8 @@ fn rolled_back_by_an_earlier_release() -> (User, Journal) {
     user.edit(OLD_VERSION, TOO_MUCH_CPU);
     user.apply();
     user.world.let_time_pass(60);
+    let deleted = Account::User("gone".to_owned());
+    user.world.state.borrow_mut().journal.as_mut().unwrap().accounts.deleted.insert(deleted);
     let current = user.world.read().journal.clone().unwrap();
     assert!(current.template_change.failure.is_some());
 
@@ -45,6 +50,7 @@ fn assert_nothing_is_lost(user: &User, before: &Journal) {
     let journal = user.world.read().read_journal().unwrap();
     assert_eq!(journal.template_change.failure, before.template_change.failure);
     assert_eq!((&journal.members, journal.cluster_id), (&before.members, before.cluster_id));
+    assert_eq!(journal.accounts.deleted, before.accounts.deleted);
     assert!(journal.history.ends_with(&before.history), "{:?}", journal.history);
     let rollback = before.run.as_ref().unwrap();
     let is_rollback = |run: &PastRun| run.summary == rollback.summary && run.audit == rollback.audit;

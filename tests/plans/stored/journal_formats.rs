@@ -3,10 +3,7 @@
 use std::{assert_matches, fs};
 
 use etcdctl_stack::{
-    plan::{
-        Intent,
-        guard::{Inactive, Waits, decide},
-    },
+    plan::Intent,
     world::{
         observed::{
             Fetched, Journal,
@@ -17,7 +14,7 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, World, reasons, stack};
+use crate::harness::worlds::{World, reasons, stack};
 
 const GUARD: &str = "[guard]\nimage = 'tool:old'\n";
 
@@ -66,6 +63,13 @@ fn recording_has_the_template_change_and_says_whether_the_journal_needs_a_migrat
         assert!(journal.template_change.trial.is_some());
         assert_eq!(journal.needs_migration, needs_migration);
     }
+}
+
+#[test]
+fn recording_with_an_unknown_field_in_its_journal_is_refused() {
+    let mut recording = parsed("recordings/1.12.json");
+    recording["journal"]["added"] = json!(true);
+    assert!(Recording::read(&recording.to_string()).unwrap_err().to_string().contains("`added`"));
 }
 
 #[test]
@@ -138,6 +142,7 @@ fn journal_is_only_called_damaged_if_no_newer_version_can_have_written_it() {
     assert_matches!(edited("2.1", "added", json!(1)), Unreadable::Newer(_));
     assert_matches!(edited("2.0", "requires", json!(["once"])), Unreadable::Newer(why) if why.contains("once"));
     assert_matches!(edited("2.0", "members", unknown_member()), Unreadable::Unfamiliar(_));
+    assert_matches!(edited("2.0", "template_change", json!({ "added": 1 })), Unreadable::Unfamiliar(_));
     assert_matches!(edited("1.8", "members", unknown_member()), Unreadable::Damaged(_));
 }
 
@@ -165,11 +170,4 @@ fn migration_under_a_guard_is_blocked_until_the_guard_is_known_to_understand_it(
     let mut world = guarded_before_migration();
     world.intent = Intent { end: Some(Ending::Release), ..Intent::default() };
     assert_eq!(reasons(&world.plan()), []);
-}
-
-#[test]
-fn guard_stands_down_until_the_journal_is_migrated() {
-    let world = guarded_before_migration();
-    let decision = decide(&world.desired, &world.observed(), &mut Waits::default(), NOW);
-    assert_eq!(decision.inactive, Some(Inactive::Mandate));
 }

@@ -257,7 +257,7 @@ impl LiveWorld {
             Err(Setback::Failed(failure))
                 if is_key_optional && backup::reports_missing_key(&failure.to_string()) =>
             {
-                self.run_bucket_pod(&without_argument(pod, "--encrypt-to=")).await
+                self.run_bucket_pod(&without_decryption(pod)).await
             }
             tested => tested,
         }
@@ -285,11 +285,11 @@ impl LiveWorld {
     }
 }
 
-/// Returns the test pod without the arguments that start with `flag`.
-fn without_argument(pod: &Object, flag: &str) -> Object {
+/// Returns the test pod without its `--encrypt-to` arguments.
+fn without_decryption(pod: &Object) -> Object {
     let mut pod = pod.clone();
     if let Some(arguments) = pod.body["spec"]["containers"][0]["args"].as_array_mut() {
-        arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with(flag)));
+        arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with("--encrypt-to=")));
     }
     pod
 }

@@ -10,7 +10,8 @@
 //!
 //! One write stores the migrated journal. The annotations are removed afterwards, and are ignored from then on.
 
-use serde_json::Value;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
 
 use super::{Account, Journal};
 use crate::world::observed::audit::Audit;
@@ -41,12 +42,16 @@ pub(crate) fn migrate(mut journal: Journal, data: &Value, beside: &[&Value]) -> 
     for run in &mut journal.history {
         run.audit = take_audit(&mut run.summary);
     }
-    let annotation = |name| beside.iter().find_map(|object| object["metadata"]["annotations"][name].as_str());
-    journal.template_change =
-        annotation(TEMPLATE_ANNOTATION).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
-    journal.failed_backup_test =
-        annotation(FAILED_TEST_ANNOTATION).and_then(|text| serde_json::from_str(text).ok());
+    journal.template_change = parse_annotation(beside, TEMPLATE_ANNOTATION).unwrap_or_default();
+    journal.failed_backup_test = parse_annotation(beside, FAILED_TEST_ANNOTATION);
     Ok(journal)
+}
+
+fn parse_annotation<T: DeserializeOwned>(objects: &[&Value], name: &str) -> Option<T> {
+    let text = objects.iter().find_map(|object| object["metadata"]["annotations"][name].as_str())?;
+    let mut fields: Map<String, Value> = serde_json::from_str(text).ok()?;
+    fields.remove("format");
+    serde_json::from_value(fields.into()).ok()
 }
 
 /// Returns the deleted users that the journal itself names. Some releases did not write `accounts.v1`, and dropped it.
