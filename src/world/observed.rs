@@ -79,7 +79,7 @@ pub use stop_hook::{Needs, StopHook};
 pub(crate) use volume_record::VolumeRecord;
 
 /// The Kubernetes cluster that was read.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Target {
     /// The kubeconfig context, or `in-cluster` for a service account. Only used for display and local checks,
     /// because two users can have different names for the same cluster.
@@ -89,7 +89,7 @@ pub struct Target {
 }
 
 /// The state that is read before any dry run. A recording keeps only part of it.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Live {
     /// The Kubernetes cluster that the state was read from.
     pub target: Target,
@@ -194,60 +194,7 @@ pub struct Live {
 impl Live {
     /// Returns the state before anything is read. Many fields are only filled in if the plan depends on them.
     pub fn unread() -> Self {
-        fn unread<T>() -> Lookup<T> {
-            Lookup::Failed("they were not read".to_owned())
-        }
-        Live {
-            target: Target {
-                context: String::new(),
-                cluster_uid: Lookup::Failed("it was not read".to_owned()),
-            },
-            kubernetes: None,
-            objects: BTreeMap::new(),
-            secrets: BTreeMap::new(),
-            passwords: BTreeMap::new(),
-            pods: unread(),
-            revisions: Fetched::NotRead,
-            pvcs: unread(),
-            storage_classes: Fetched::NotRead,
-            nodes: Fetched::NotRead,
-            karpenter_api: Fetched::NotRead,
-            volumes: Fetched::NotRead,
-            host_path_volumes: BTreeSet::new(),
-            provisioners: BTreeMap::new(),
-            quotas: Fetched::NotRead,
-            rights: Vec::new(),
-            journal: unread(),
-            install_id: None,
-            has_snapshot: false,
-            saved_snapshot: Fetched::NotRead,
-            snapshots: Snapshots::default(),
-            keys: None,
-            evidence: BTreeMap::new(),
-            lease: unread(),
-            pause: None,
-            backup_problem: None,
-            jobs: Jobs::default(),
-            log_gaps: Vec::new(),
-            identity_mismatches: [].into(),
-            source: None,
-            snapshot_auth: None,
-            backup_pvc: Fetched::NotRead,
-            backup_volume: Fetched::NotRead,
-            backup_keys: Fetched::NotRead,
-            bound: [].into(),
-            free_bytes: [].into(),
-            guard_view: guard::ClusterView::default(),
-            network: Network::default(),
-            prometheuses: Fetched::NotRead,
-            limit_ranges: Fetched::NotRead,
-            budgets: Fetched::NotRead,
-            guard_obstacles: Fetched::NotRead,
-            guard_journal_format: Fetched::NotRead,
-            previous_owner: Lookup::Absent,
-            unknown_kinds: BTreeSet::new(),
-            neighbours: Neighbours::default(),
-        }
+        Live { previous_owner: Lookup::Absent, ..Live::default() }
     }
 
     /// Whether the journal says that the current cluster was restored from a snapshot.

@@ -229,9 +229,7 @@ impl<'a> Survey<'a> {
                         found => Ok((binding.object.key, found.map_err(|error| error.to_string()))),
                     }
                 });
-                deferred_update(try_join_all(read).await?, |to, value| {
-                    to.live.bound = value.into_iter().collect()
-                })
+                store!(bound, BTreeMap::from_iter(try_join_all(read).await?))
             }
             Read::Kinds => store!(unknown_kinds, reader.unknown_kinds(desired).await?),
             Read::LimitRanges => {
@@ -349,9 +347,7 @@ impl<'a> Survey<'a> {
                     ready.filter_map(|pod| names.ordinal_named(&pod.name)).map(|ordinal| async move {
                         (names.member(ordinal), reader.free_bytes(names, ordinal).await)
                     });
-                deferred_update(join_all(asked).await, |to, value| {
-                    to.live.free_bytes = value.into_iter().collect()
-                })
+                store!(free_bytes, BTreeMap::from_iter(join_all(asked).await))
             }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(no_update()) };

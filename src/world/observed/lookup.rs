@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+const NOT_READ: &str = "they were not read";
+
 /// The result of reading something that may not exist.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -12,6 +14,13 @@ pub enum Lookup<T> {
     Absent,
     /// The read failed, so the value may or may not exist. Holds the error message for the user.
     Failed(String),
+}
+
+/// Stands in for a read that every command makes, until its result arrives.
+impl<T> Default for Lookup<T> {
+    fn default() -> Self {
+        Lookup::Failed(NOT_READ.to_owned())
+    }
 }
 
 impl<T> Lookup<T> {
@@ -65,7 +74,7 @@ impl<T> Fetched<T> {
     /// Says why the value is unknown, if the read has failed or was skipped.
     pub fn known(&self) -> Result<Option<&T>, &str> {
         match self {
-            Fetched::NotRead => Err("they were not read"),
+            Fetched::NotRead => Err(NOT_READ),
             Fetched::Found(value) => Ok(Some(value)),
             Fetched::Absent => Ok(None),
             Fetched::Failed(reason) => Err(reason),
