@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::{
     HARMLESS, OLD_VERSION, TOO_MUCH_CPU,
-    user::{Executor, User},
+    user::{Executor, User, desired_of},
 };
 use crate::simulator::Fault;
 
@@ -87,7 +87,10 @@ fn migration_that_is_killed_at_any_call_loses_nothing() {
 #[test]
 fn migrating_run_that_is_rolled_back_leaves_no_annotation() {
     let (mut user, _) = rolled_back_by_an_earlier_release();
-    user.edit(OLD_VERSION, &format!("{TOO_MUCH_CPU}[ports]\nmetrics = 2391\n"));
+    // The label makes the run apply the peer Service, so the rollback restores that too.
+    user.edit(OLD_VERSION, TOO_MUCH_CPU);
+    user.file = user.file.replace("[stack]\n", "[stack]\nlabels = { team = 'a' }\n");
+    user.world.desired = desired_of(&user.file);
     user.apply();
     assert!(user.has_begun_rollback() && user.are_all_ready());
     let state = user.world.read();
