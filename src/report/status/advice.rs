@@ -33,12 +33,13 @@ pub struct Situation<'a> {
 /// 2. If members keep restarting but are not known to be down, apply a pending fix or find the cause.
 /// 3. Check again, if the only known failure is that this tool cannot connect to the members.
 /// 4. Correct an edit that was rolled back, or resume an unfinished run.
-/// 5. A fallback, so that the user always gets advice when the cluster is down.
+/// 5. A fallback, so that the user always gets advice when the cluster is down, or when a run cannot be resumed.
 pub fn remedy(
     Situation { plan, desired, observed, state, next, lock_holder, now }: Situation<'_>,
 ) -> Option<Advice> {
     let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
-    let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
+    let cannot_resume = state == State::Healthy && next == Some(Next::Plan);
+    let needs_advice = (is_down || cannot_resume) && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let rollback_caveat = plan::rollback_caveat(plan, desired, &observed.live);
     if let Some(advice) = plan::advice(desired, observed, plan, now) {
         return Some(advice);
@@ -90,6 +91,7 @@ pub fn basic_next_step(plan: &Plan, state: State, run: RunState) -> Option<Next>
         State::Healthy | State::Unhealthy | State::Hibernating if plan.is_applicable() && is_interrupted => {
             Some(Next::ApplyAgain)
         }
+        State::Healthy if is_interrupted && !plan.blocked.is_empty() => Some(Next::Plan),
         State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),
         State::Healthy | State::Unhealthy | State::Hibernating => None,
     }

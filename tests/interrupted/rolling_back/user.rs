@@ -179,6 +179,11 @@ impl User {
                     self.edit(kept_version, kept_settings);
                     self.apply();
                 }
+                (Some(Remedy::ByHand { what }), _) if what.text().contains("first set `cluster.version`") => {
+                    self.file = self.file.replace(version, OLD_VERSION);
+                    self.world.desired = desired_of(&self.file);
+                    self.apply();
+                }
                 // The crashes began after the run had ended. They stand for a lack of memory, which this edit fixes.
                 (Some(Remedy::Edit { set, .. }), _) if set.contains_key("resources.limits.memory") => {
                     self.file = self.file.replace(CRASHES_ONCE_READY, "");
