@@ -239,6 +239,9 @@ fn backups_and_the_guard_work_afterwards(class: &str, size: &str, remains: &str)
         place.get("statefulset", "kept")["spec"]["replicas"] == 3
     });
     wait_until("the member is back", 120, || place.is_ready("kept-2"));
+    wait_until("the guard has released the lock", 120, || {
+        place.get("lease", "kept-lock")["spec"]["holderIdentity"].is_null()
+    });
     says(&with_keys(&place, "status", &[]), &["The last run was rolled back"]);
     require_no_lost_write(load);
 }
