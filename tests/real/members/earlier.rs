@@ -6,7 +6,7 @@ mod migration;
 use std::{env, path::PathBuf, process::Command};
 
 use crate::data::{
-    disagreeing::{advised, restored},
+    disagreeing::advised,
     months,
     retention::{SHORTER_HISTORY, back_up, listed},
     scheduled::job,
@@ -17,7 +17,7 @@ use crate::harness::{
     kubernetes::{Place, run, says, skip_unless_may_break},
     load::Load,
     s3::{IMAGE, SECRET, server, store_keys, with_keys},
-    snapshots::{ALLOWED, has},
+    snapshots::{ALLOWED, has, saved},
 };
 use crate::incidents::on_call::advised_value;
 
@@ -116,8 +116,13 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_data_from_a_restore_that_an_earlier_release_undid_needs_approval_to_be_served() {
-    let mut place = restored("undone", 1);
-    let current = std::mem::replace(&mut place.program, binary("e6660dd"));
+    let mut place = Place::new("undone", &members(1));
+    let current = std::mem::replace(&mut place.program, binary(LAST_RELEASE));
+    place.apply(&[]);
+    place.apply(&[&["--restore", &saved(&place)], &ALLOWED[..]].concat());
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    // This release does not update the record on the PVCs.
+    place.program = binary("e6660dd");
     place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());
     place.etcdctl(&["put", "key", "newest"]).expect(0);
     place.tool("destroy", &["--auto-approve"]).expect(0);
