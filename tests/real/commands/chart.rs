@@ -203,7 +203,9 @@ fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
     load.stop();
     place.helm("uninstall shop --wait").expect(0);
     assert_eq!(place.names_of("statefulset,deployment,service"), [""; 0]);
-    place.helm(&format!("install shop {chart} --wait")).expect(0);
+    // Helm recreates the Secret `web`, which counts as a new password. The only member must restart to end the watches
+    // that were opened with the old one.
+    place.helm(&format!("install shop {chart} --wait --set etcd.tool.allow.downtime=true")).expect(0);
     assert_eq!(load.verify(), [""; 0]);
     println!("chart: none of {} acknowledged writes is missing", load.acknowledged());
 }
