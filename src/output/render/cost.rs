@@ -92,7 +92,8 @@ pub fn disruption_note(step: &Step) -> Option<&'static str> {
 
 /// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`
 pub fn summarize_impact(plan: &Plan) -> String {
-    let while_down = |clause: &str| match plan.grants().downtime().is_empty() {
+    let grants = plan.grants();
+    let while_down = |clause: &str| match grants.downtime().is_empty() {
         true => String::new(),
         false => format!("; the cluster is unavailable while {clause}"),
     };
@@ -115,18 +116,18 @@ pub fn summarize_impact(plan: &Plan) -> String {
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
     let safeguards = plan.safeguards_given_up();
     let deletes_backups = safeguards.contains(&Safeguard::BackupHistory);
-    let data = match plan.grants().deleted_pvcs().len() {
+    let data = match grants.deleted_pvcs().len() {
         0 if plan.replaces_lost_cluster() => "Clients get an EMPTY cluster; no backup is deleted.".to_owned(),
-        0 if at_risk > 0 && plan.grants().rolls_back() => format!("Clients may see older data. {risk}"),
+        0 if at_risk > 0 && grants.rolls_back() => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
         0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)
             && plan.resolved_intent.key_restore.is_some()
-            && plan.grants().rolls_back() =>
+            && grants.rolls_back() =>
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
         }
-        0 if plan.grants().rolls_back() && deletes_backups => "Clients may see older data.".to_owned(),
-        0 if plan.grants().rolls_back() => "Clients may see older data; no data is deleted.".to_owned(),
+        0 if grants.rolls_back() && deletes_backups => "Clients may see older data.".to_owned(),
+        0 if grants.rolls_back() => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()
         }
