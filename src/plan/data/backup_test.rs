@@ -72,9 +72,10 @@ pub fn unresolved_failure<'a>(
 ) -> Option<&'a FailedTest> {
     let failed = live.failed_backup_test()?;
     // The streamer has fewer flags than the CronJob, so it can become Ready on an image that is too old.
-    let streamer =
-        live.object(&desired.names.streamer(Kind::Deployment)).filter(|_| failed.why != OLDER_IMAGE);
-    let streamer = streamer.map(|deployment| &deployment.body);
+    if failed.why.starts_with(OLDER_IMAGE) {
+        return (last_backup < Some(failed.at)).then_some(failed);
+    }
+    let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
     let changes = conditions
@@ -168,10 +169,16 @@ fn host_and_port(url: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
     use crate::{
         desired::{backup_test_pod, desired},
-        world::observed::journal::{RestoreSource, Restored},
+        value::object::Object,
+        world::observed::{
+            Journal, Lookup,
+            journal::{RestoreSource, Restored},
+        },
     };
 
     fn with_backup(keys: &str) -> Desired {
@@ -202,16 +209,38 @@ mod tests {
     #[test]
     fn failed_test_fails_the_run_only_with_a_schedule_and_without_a_restore() {
         let mut desired = with_backup("");
-        assert!(must_pass(&desired, &Live::unread(), &ResolvedIntent::default()));
+        assert!(must_pass(&desired, &Live::default(), &ResolvedIntent::default()));
         let restore =
             Some(Restored { source: RestoreSource::Survivors, instead_of: None, old_version: None });
         assert!(!must_pass(
             &desired,
-            &Live::unread(),
+            &Live::default(),
             &ResolvedIntent { restore, ..ResolvedIntent::default() }
         ));
         desired.stack.backup.as_mut().unwrap().schedule = None;
-        assert!(!must_pass(&desired, &Live::unread(), &ResolvedIntent::default()));
+        assert!(!must_pass(&desired, &Live::default(), &ResolvedIntent::default()));
+    }
+
+    #[test]
+    fn ready_streamer_resolves_a_failed_test_unless_the_image_is_too_old() {
+        let desired = with_backup("");
+        let key = desired.names.streamer(Kind::Deployment);
+        let conditions = json!([{ "lastUpdateTime": "2027-01-01T00:00:00Z" }]);
+        let body = json!({ "status": { "readyReplicas": 1, "conditions": conditions } });
+        let persists = |why: &str| {
+            let failed_backup_test = Some(FailedTest { at: Timestamp::UNIX_EPOCH, why: why.to_owned() });
+            let live = Live {
+                objects: [(key.clone(), Lookup::Found(Object { key: key.clone(), body: body.clone() }))]
+                    .into(),
+                journal: Lookup::Found(Journal { failed_backup_test, ..Journal::default() }),
+                ..Live::default()
+            };
+            unresolved_failure(&desired, &live, None).is_some()
+        };
+        assert!(!persists("AccessDenied"));
+        assert!(persists(
+            "`backup.image` is from an earlier release, which does not support `backup.compress`"
+        ));
     }
 
     #[test]

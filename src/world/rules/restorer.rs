@@ -29,9 +29,9 @@ mod next;
 
 pub(crate) use next::{Next, Task, ToSend};
 
-/// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
-pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release, which cannot do this. Update `backup.image` \
-    to an image of this release, with a new tag, and apply";
+/// The start of the error for a pod that runs an older release of this tool, which rejects the arguments that we pass.
+/// Journals store this text with a failed backup test, so it must not be reworded.
+pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -233,7 +233,13 @@ fn tool_launch_error(container: &Value) -> Option<Progress> {
     }
     // An older image prints its usage when it gets an argument that it does not know.
     let is_older = termination_message(container).is_some_and(|message| message.contains("Usage:"));
-    container_start_error(container).or(is_older.then(|| OLDER_IMAGE.to_owned())).map(Progress::NeedsHelp)
+    let older_image = is_older.then(|| {
+        format!(
+            "{OLDER_IMAGE}, which cannot do this. Update `backup.image` to an image of this release, with a \
+             new tag, and apply"
+        )
+    });
+    container_start_error(container).or(older_image).map(Progress::NeedsHelp)
 }
 
 /// Why the kubelet cannot start a container, such as an image that cannot be pulled; `None` if it reports no error.
