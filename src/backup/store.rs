@@ -29,7 +29,7 @@ use crate::{
         shell::quoted,
         snapshot_name::{Encoding, is_compressed},
     },
-    world::observed::{Lookup, ancestry::Choice, journal::Snapshot},
+    world::observed::{Effort, Lookup, ancestry::Choice, journal::Snapshot},
 };
 
 mod directory;
@@ -219,15 +219,6 @@ pub(crate) async fn require_unambiguous_revision(
             why
         ))),
     }
-}
-
-/// How hard to look for a snapshot in a bucket or on a PVC.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Effort {
-    /// Uses a short timeout, and no relay pod unless the command has already used one.
-    Quick,
-    /// Reads the store as `backups` does, through a relay pod if this machine cannot.
-    Thorough,
 }
 
 /// Checks that a snapshot that a run saved still exists. A local file is read in full, which can be slow. The result is

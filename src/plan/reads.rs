@@ -18,7 +18,7 @@ use super::{
     stops,
 };
 use crate::{
-    desired::{Desired, STACK_LABEL},
+    desired::Desired,
     value::{certificate::Side, object::Kind},
     world::{
         observed::{Fetched, Live, Members, Observed, Pod},
@@ -184,9 +184,7 @@ pub(crate) fn reads_due_at(
     };
     let applies = |read: Read| match read {
         Revisions => stateful_set.is_none() && live.pods.found().is_some_and(|pods| !pods.is_empty()),
-        PreviousOwner => {
-            !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
-        }
+        PreviousOwner => !live.previous_owner.is_absent(),
         LimitRanges => intent.end.is_none() && (!desired.schedules.is_empty() || !desired.guard.is_empty()),
         Budgets => intent.end.is_none(),
         GuardJournalFormat => migration::image_of_remaining_guard(desired, live, intent).is_some(),
@@ -312,7 +310,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Slices, has_service),
         (Policies, has_service && observed.live.network.policies == Fetched::NotRead),
         (Rejections, has_service && desired.uses_tls()),
-        (Snapshots, is_streamer_unavailable && observed.live.snapshots == Default::default()),
+        (Snapshots, is_streamer_unavailable && observed.live.snapshots.effort.is_none()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
         (Jobs, may_have_helper_pods),

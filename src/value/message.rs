@@ -247,13 +247,6 @@ impl<'de> Deserialize<'de> for Message {
     }
 }
 
-/// Reads an optional message as foreign text, for a field of a document that anyone may have written.
-pub(crate) fn deserialize_foreign<'de, D: Deserializer<'de>>(
-    deserializer: D,
-) -> Result<Option<Message>, D::Error> {
-    Ok(Option::<String>::deserialize(deserializer)?.map(Message::from))
-}
-
 impl JsonSchema for Message {
     fn inline_schema() -> bool {
         String::inline_schema()

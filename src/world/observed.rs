@@ -74,7 +74,7 @@ pub use prometheus::{Prometheus, Selection};
 pub use pvc::{Pvc, StorageClass};
 pub use quota::{Quota, Scope};
 pub(crate) use served::Served;
-pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
+pub use snapshots::{EMPTY_REVISION, Effort, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
 pub(crate) use volume_record::VolumeRecord;
 
@@ -186,17 +186,15 @@ pub struct Live {
     pub previous_owner: Lookup<PreviousOwner>,
     /// The kinds that the stack uses but whose CRDs are not installed.
     pub unknown_kinds: BTreeSet<Kind>,
-    /// The other objects in the namespace. Other stacks are always read. The remaining objects are only read when this
-    /// stack is being destroyed.
-    pub neighbours: Neighbours,
+    /// The other objects in the namespace. Only read for `destroy`.
+    pub neighbours: Fetched<Neighbours>,
+    /// The other stacks in the namespace, each with the number of PVCs that hold its data.
+    pub other_stacks: BTreeMap<String, usize>,
+    /// The other stacks that are known to have adopted their cluster. Only read for a new stack.
+    pub adopted_stacks: BTreeSet<String>,
 }
 
 impl Live {
-    /// Returns the state before anything is read. Many fields are only filled in if the plan depends on them.
-    pub fn unread() -> Self {
-        Live { previous_owner: Lookup::Absent, ..Live::default() }
-    }
-
     /// Whether the journal says that the current cluster was restored from a snapshot.
     pub fn is_restored(&self) -> bool {
         self.journal.found().is_some_and(Journal::is_restored)

@@ -25,8 +25,8 @@ use crate::{
         object::{Kind, Object, ObjectKey, is_name},
     },
     world::observed::{
-        FailedRead, Fetched, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod,
-        PreviousOwner, Pvc, Quota, Revision, SecretFacts, StorageClass, Target,
+        FailedRead, Fetched, Handshakes, Live, Lookup, Members, Node, Observed, Password, Pod, PreviousOwner,
+        Pvc, Quota, Revision, SecretFacts, StorageClass, Target,
     },
 };
 
@@ -292,12 +292,8 @@ impl Recording {
             has_snapshot: true,
             previous_owner: self.previous_owner.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),
-            neighbours: Neighbours {
-                unread: ["anything that does not belong to the stack".to_owned()].into(),
-                ..Neighbours::default()
-            },
             objects,
-            ..Live::unread()
+            ..Live::default()
         }
     }
 }

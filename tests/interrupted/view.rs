@@ -138,9 +138,9 @@ impl Simulator {
                 .clone()
                 .filter(|_| state.is_of_others())
                 .map_or(Lookup::Absent, Lookup::Found),
-            neighbours: state.neighbours.clone(),
+            neighbours: Fetched::Found(state.neighbours.clone()),
             journal: state.read_journal().map_or(Lookup::Absent, Lookup::Found),
-            ..Live::unread()
+            ..Live::default()
         };
         with_reconciled_journal(&self.desired, live)
     }

@@ -12,7 +12,7 @@ use etcdctl_stack::{
         binding::{Binding, Binds, Bound},
         object::{Kind, ObjectKey},
     },
-    world::observed::{HelmRelease, KnownSnapshot, PartOfRelease, PreviousOwner, Snapshots},
+    world::observed::{Effort, HelmRelease, KnownSnapshot, PartOfRelease, PreviousOwner, Snapshots},
 };
 use serde_json::{Value, json};
 
@@ -93,7 +93,8 @@ impl State {
     /// The snapshots as a plan finds them.
     pub fn listed_snapshots(&self) -> Snapshots {
         let found = self.advised_snapshots();
-        let mut listed = Snapshots { found, places: vec!["/snapshots".into()], ..Snapshots::default() };
+        let places = vec!["/snapshots".into()];
+        let mut listed = Snapshots { found, places, effort: Some(Effort::Thorough), ..Snapshots::default() };
         listed.ancestry.destroyed.clone_from(&self.problems.destroyed);
         listed
     }

@@ -198,7 +198,7 @@ async fn other_stacks_in_the_namespace_are_found_by_their_pvcs() {
         space.kubectl_with(&one, &["create"]);
     }
     let live = live(&cluster().await.reader(), &space.stack()).await.expect("a cluster that answers");
-    assert_eq!(live.neighbours.stacks, [("payments".to_owned(), 2)].into());
+    assert_eq!(live.other_stacks, [("payments".to_owned(), 2)].into());
 }
 
 #[tokio::test]

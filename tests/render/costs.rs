@@ -302,7 +302,8 @@ fn killed(plan: &Draft, who: &str) -> Live {
         target: plan.target.clone(),
         journal: Lookup::Found(journal),
         lease: Lookup::Absent,
-        ..Live::unread()
+        previous_owner: Lookup::Absent,
+        ..Live::default()
     }
 }
 

@@ -48,7 +48,8 @@ fn empty() -> Observed {
         quotas: Fetched::Absent,
         journal: Lookup::Absent,
         lease: Lookup::Absent,
-        ..Live::unread()
+        previous_owner: Lookup::Absent,
+        ..Live::default()
     };
     Observed { live, dry_runs: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }

@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use super::{Effort, Error, Location, OPTIONAL_REQUEST_TIMEOUT, Store, pod};
+use super::{Error, Location, OPTIONAL_REQUEST_TIMEOUT, Store, pod};
 use crate::{
     backup::{
         bucket,
@@ -16,7 +16,7 @@ use crate::{
         command::Command,
         message::{Message, message},
     },
-    world::observed::{KnownSnapshot, Snapshots},
+    world::observed::{Effort, KnownSnapshot, Snapshots},
 };
 
 /// Lists the snapshots in the stack's bucket, and the end of each change log timeline. A bucket that does not exist has
@@ -26,7 +26,7 @@ pub async fn in_bucket(stack: &Stack, effort: Effort) -> Snapshots {
         Some(store) => store.search(effort).await,
         None => Snapshots::default(),
     };
-    Snapshots { is_thorough: effort == Effort::Thorough, ..found }
+    Snapshots { effort: Some(effort), ..found }
 }
 
 /// Adds the snapshots in `snapshot_dir` to the backups in the bucket. If there is no backup at all, falls back to the

@@ -19,7 +19,7 @@ use crate::{
         references,
     },
     world::observed::{
-        Fetched, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Pvc, Revision, SecretFacts, Target,
+        Fetched, Journal, Live, Lookup, Node, Password, Pod, Pvc, Revision, SecretFacts, Target,
     },
 };
 
@@ -142,6 +142,9 @@ impl Reader {
         let Pvcs { pvcs, stacks, provisioners } = pvcs?;
         let pods = pods?;
         let in_pods = |pods: Vec<Pod>| pods.iter().map(Pvc::of_pod).collect();
+        let stateful_set = objects.get(&names.stateful_set()).and_then(Lookup::found);
+        let is_foreign =
+            !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none());
         Ok(Live {
             target,
             objects,
@@ -152,9 +155,10 @@ impl Reader {
             install_id,
             lease: lease::holder_from_response(&lease),
             pause: lease_body.and_then(pause::parse_pause),
-            neighbours: Neighbours { stacks, ..Neighbours::default() },
+            previous_owner: if is_foreign { Lookup::default() } else { Lookup::Absent },
+            other_stacks: stacks,
             provisioners,
-            ..Live::unread()
+            ..Live::default()
         })
     }
 

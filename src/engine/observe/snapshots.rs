@@ -5,13 +5,13 @@ use std::path::Path;
 use crate::{
     backup::{
         keys::{self, Purpose, Sources},
-        store::{self, Effort, search},
+        store::{self, search},
     },
     plan::Intent,
     stack::Stack,
     value::key_restore::{KeyChanges, KeyRestore, NotCompared},
     world::observed::{
-        Fetched, Live, Lookup, Snapshots,
+        Effort, Fetched, Live, Lookup, Snapshots,
         journal::{Ending, RunRecord},
     },
 };
@@ -30,9 +30,9 @@ impl Backups<'_> {
     pub(super) async fn list(&self, live: &Live, stack: &Stack, effort: Effort) -> Snapshots {
         let in_bucket = match &self.in_bucket {
             _ if live.backup_pvc == Fetched::Absent => {
-                Snapshots { is_thorough: true, ..Snapshots::default() }
+                Snapshots { effort: Some(Effort::Thorough), ..Snapshots::default() }
             }
-            Some(listed) => Snapshots { is_thorough: true, ..listed.clone() },
+            Some(listed) => Snapshots { effort: Some(Effort::Thorough), ..listed.clone() },
             None => Box::pin(search::in_bucket(stack, effort)).await,
         };
         Box::pin(search::with_local_snapshots(in_bucket, stack, self.snapshot_dir)).await

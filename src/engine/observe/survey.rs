@@ -27,7 +27,7 @@ use super::{
     snapshots::{self, Backups},
 };
 use crate::{
-    backup::{keys::Sources, snapshot, store::Effort},
+    backup::{keys::Sources, snapshot},
     clients::{
         etcd,
         kubernetes::{Error, Reader},
@@ -45,7 +45,7 @@ use crate::{
         object::{Kind, ObjectKey},
         source::SourceError,
     },
-    world::observed::{Live, Lookup, Members, Observed, PreviousOwner},
+    world::observed::{Effort, Fetched, Live, Lookup, Members, Observed, PreviousOwner},
 };
 
 /// The state of a single observation of a stack.
@@ -125,7 +125,7 @@ impl<'a> Survey<'a> {
         let (journal_sender, journal) = tokio::sync::oneshot::channel();
         let objects = async {
             let mut observed = Observed {
-                live: Live::unread(),
+                live: Live::default(),
                 dry_runs: BTreeMap::new(),
                 members: Members::Failed("they were not asked".to_owned()),
                 handshakes: BTreeMap::new(),
@@ -375,12 +375,9 @@ impl<'a> Survey<'a> {
                 // The pod that has looked for the final snapshot may still be terminating.
                 let pods = left.into_iter().flatten().chain(relay_pod_keys(names));
                 let ours: Vec<_> = live.objects.keys().cloned().chain(pvcs).chain(pods).collect();
-                store!(neighbours, reader.neighbours(names, &ours).await?)
+                store!(neighbours, Fetched::Found(reader.neighbours(names, &ours).await?))
             }
-            Read::AdoptedStacks => {
-                let adopted = reader.adopted_stacks(names).await;
-                store!(neighbours.adopted, adopted)
-            }
+            Read::AdoptedStacks => store!(adopted_stacks, reader.adopted_stacks(names).await),
             Read::Setbacks => {
                 let now = reader.to_server_time(clock());
                 deferred_update(read_pod_failures(reader, names, live, now).await, |to, (pods, refusals)| {

@@ -37,7 +37,7 @@ use crate::{
 pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, now: Timestamp) {
     let Some(shortening) = Shortening::find(plan, desired, live) else { return };
     let is_affected = shortening.affects_any(&OwnBackups::find(plan, live), now);
-    let is_listed = live.snapshots != Snapshots::default() && live.snapshots.unread.is_none();
+    let is_listed = live.snapshots.effort.is_some() && live.snapshots.unread.is_none();
     if is_listed && !is_affected {
         return;
     }

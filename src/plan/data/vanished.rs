@@ -15,7 +15,7 @@ use crate::{
     },
     value::message::message,
     world::{
-        observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
+        observed::{EMPTY_REVISION, Effort, KnownSnapshot, Live, Lookup},
         rules::backup_choice::BackupAssessment,
     },
 };
@@ -94,7 +94,7 @@ fn lost_data_warning(live: &Live) -> Option<Warning> {
              that data back, {help}",
             help,
         ),
-        None if lost.is_thorough => message!(
+        None if lost.effort == Some(Effort::Thorough) => message!(
             "this plan creates an EMPTY cluster, and cannot tell whether an earlier cluster has snapshots: \
              {why}. Once that is fixed, a new stack needs no allowance",
             why = lost.unread.as_ref()?,

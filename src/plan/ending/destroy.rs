@@ -134,7 +134,7 @@ fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 /// Blocks the plan if a deleted object owns objects outside the stack. Garbage collection would delete those objects
 /// too.
 fn block_cascading_deletes(plan: &mut Draft, live: &Live) {
-    let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
+    let owned = Vec::from_iter(live.known_neighbours().owned);
     if !owned.is_empty() {
         plan.blocked.push(Blocked::because(
             Code::OthersGoAlong,
@@ -314,13 +314,14 @@ fn warn_about_kept_objects(
             kept.join(", ")
         )));
     }
-    if let Some(others) = live.neighbours.describe() {
+    let neighbours = live.known_neighbours();
+    if let Some(others) = neighbours.describe() {
         plan.warnings.push(WarningCode::OtherObjectsInNamespace.warning(format!(
             "left alone in `{}`, because they do not belong to this stack: {others}",
             desired.namespace.key
         )));
     }
-    if let Some(unread) = live.neighbours.describe_unread() {
+    if let Some(unread) = neighbours.describe_unread() {
         plan.warnings.push(WarningCode::NamespaceNotListed.warning(format!(
             "there may be other objects in `{}`: {unread} cannot be listed",
             desired.namespace.key

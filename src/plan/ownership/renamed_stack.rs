@@ -17,8 +17,8 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
         return None;
     }
     // An adopted stack has its own warning.
-    let is_unexplained = |stack: &str| !live.neighbours.adopted.contains(stack) && !is_described(stack);
-    let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_unexplained(stack));
+    let is_unexplained = |stack: &str| !live.adopted_stacks.contains(stack) && !is_described(stack);
+    let others = live.other_stacks.iter().filter(|(stack, _)| is_unexplained(stack));
     let others: Vec<String> =
         others.map(|(stack, pvcs)| describe_stack_with_pvc_count(stack, *pvcs)).collect();
     (!others.is_empty()).then(|| {
@@ -35,7 +35,7 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
 
 /// Returns true if [`renamed`] needs to know which stacks have a stack file.
 pub(crate) fn may_be_renamed(desired: &Desired, live: &Live) -> bool {
-    is_new(desired, live) && !live.neighbours.stacks.is_empty()
+    is_new(desired, live) && !live.other_stacks.is_empty()
 }
 
 /// Returns true if the stack has neither a StatefulSet nor a PVC.
@@ -47,7 +47,7 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
 /// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
 /// this tool's Helm chart under a release name that differs from the adopted stack's name.
 pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<Warning> {
-    let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
+    let adopted = Vec::from_iter(live.adopted_stacks.iter().map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {
         WarningCode::EmptyClusterBesideAdopted.warning(format!(
             "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the \

@@ -11,19 +11,16 @@ use crate::value::{install::InstallMark, member::Id};
 pub type Moment = (i64, Timestamp);
 
 /// How a stack's backups descend from each other, as far as that was recorded.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ancestry {
     pub(crate) timelines: Vec<KnownTimeline>,
     /// The user's most recent decision about which data the stack continues with, such as a restore.
     pub(crate) choice: Option<Choice>,
     /// Which installs saved each snapshot or timeline, by its name. Unmarked backups are left out.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) marks: BTreeMap<String, Vec<InstallMark>>,
     /// The names of the snapshots and timelines whose data a `destroy` has since deleted on purpose.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub destroyed: BTreeSet<String>,
     /// The UID of the Kubernetes cluster that each local snapshot came from, by its path, if that was recorded.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub kubernetes_clusters: BTreeMap<String, String>,
 }
 

@@ -2,26 +2,29 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::{Deserialize, Serialize};
+use super::Live;
 
 /// The objects in the namespace that do not belong to the stack. Omits objects that Kubernetes creates in every
 /// namespace, and objects that controllers derive from other objects.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Neighbours {
     /// The object names, by kind, such as `ConfigMap` or `Deployment.apps`.
     pub objects: BTreeMap<String, BTreeSet<String>>,
     /// The objects owned by one of the stack's objects, as `KIND/NAME`. Kubernetes deletes them along with their
     /// owner.
-    #[serde(default)]
     pub owned: BTreeSet<String>,
     /// Kinds that could not be listed.
     pub unread: BTreeSet<String>,
-    /// Other stacks, each with the number of PVCs that hold its data. Read for every plan.
-    #[serde(default)]
-    pub stacks: BTreeMap<String, usize>,
-    /// The other stacks that are known to have adopted their cluster. Only read for a new stack. Not serialized.
-    #[serde(skip)]
-    pub adopted: BTreeSet<String>,
+}
+
+impl Live {
+    /// Returns the other objects in the namespace. If they were not read, every kind counts as unlisted.
+    pub(crate) fn known_neighbours(&self) -> Neighbours {
+        self.neighbours.found().cloned().unwrap_or_else(|| Neighbours {
+            unread: ["anything that does not belong to the stack".to_owned()].into(),
+            ..Neighbours::default()
+        })
+    }
 }
 
 impl Neighbours {

@@ -4,30 +4,32 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Ancestry, Live, Lookup};
-use crate::value::{
-    member::Id,
-    message::{Message, deserialize_foreign},
-    point::format_utc_seconds,
-};
+use crate::value::{member::Id, message::Message, point::format_utc_seconds};
 
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
 
+/// How hard to look for a snapshot in a bucket or on a PVC.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Effort {
+    /// Uses a short timeout, and no relay pod unless the command has already used one.
+    Quick,
+    /// Reads the store as `backups` does, through a relay pod if this machine cannot.
+    Thorough,
+}
+
 /// The result of searching for a stack's snapshots.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Snapshots {
     /// The snapshots, in no particular order.
     pub found: Vec<KnownSnapshot>,
     /// The locations that were listed, such as a directory or a bucket.
     pub places: Vec<String>,
-    /// The error message, if a location could not be listed. In a recording, this is foreign text.
-    #[serde(default, deserialize_with = "deserialize_foreign")]
+    /// The error message, if a location could not be listed.
     pub unread: Option<Message>,
-    /// Whether every way to read the bucket was tried, including a pod.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_thorough: bool,
+    /// How hard the search was. `None` if there was no search, so an empty `found` proves nothing.
+    pub effort: Option<Effort>,
     /// Where the snapshots' data came from.
-    #[serde(default)]
     pub ancestry: Ancestry,
 }
 
@@ -58,8 +60,8 @@ pub struct FailedTest {
 
 impl Snapshots {
     /// Merges in the results from another location.
-    pub(crate) fn add(&mut self, Snapshots { found, places, unread, is_thorough, ancestry }: Snapshots) {
-        self.is_thorough |= is_thorough;
+    pub(crate) fn add(&mut self, Snapshots { found, places, unread, effort, ancestry }: Snapshots) {
+        self.effort = self.effort.max(effort);
         self.found.extend(found);
         self.places.extend(places);
         self.unread = self

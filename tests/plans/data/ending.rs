@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
     value::object::{Kind, Named, ObjectKey},
     world::observed::{
-        Inventory, Journal, Lookup, Members, Neighbours, Pvc,
+        Fetched, Inventory, Journal, Lookup, Members, Neighbours, Pvc,
         journal::{BootstrapRecord, Ending, ResolvedIntent, RunRecord, Snapshot, StepCount},
     },
 };
@@ -425,7 +425,8 @@ fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
 #[test]
 fn destroy_is_blocked_if_owner_references_would_delete_objects_outside_the_stack() {
     let mut world = destroyed(World::bootstrapped(), &[]);
-    world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
+    let owned = ["PersistentVolumeClaim/backups".to_owned()].into();
+    world.live.neighbours = Fetched::Found(Neighbours { owned, ..Neighbours::default() });
     let reason = "Kubernetes would also delete objects that do not belong to this stack, because they have \
                   owner references to this stack's objects: PersistentVolumeClaim/backups";
     assert_eq!(reasons(&world.plan()), [("plan::others_go_along", reason)]);
@@ -516,8 +517,15 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
 pub fn with_namespace(neighbours: Neighbours) -> World {
     let all = with_pvcs(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
     let mut world = destroyed(World::bootstrapped(), &named(&all));
-    world.live.neighbours = neighbours;
+    world.live.neighbours = Fetched::Found(neighbours);
     world
+}
+
+#[test]
+fn namespace_is_not_deleted_if_its_objects_were_not_read() {
+    let mut world = with_namespace(Neighbours::default());
+    world.live.neighbours = Fetched::NotRead;
+    assert_eq!(reasons(&world.plan())[0].0, "plan::namespace_not_read");
 }
 
 #[test]
@@ -573,14 +581,15 @@ fn namespace_is_deleted_last_and_only_if_empty_and_created_by_the_stack() {
 fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_digest() {
     let mut world = destroyed(World::bootstrapped(), &[]);
     let names = ["a".to_owned(), "b".to_owned()];
-    world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();
+    let objects = [("Deployment.apps".to_owned(), names.into())].into();
+    world.live.neighbours = Fetched::Found(Neighbours { objects, ..Neighbours::default() });
     let plan = world.plan();
     assert!(plan.is_applicable());
     let expected = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
                 Deployment.apps";
     assert!(plan.warning_texts().iter().any(|warning| warning == expected), "{:?}", plan.warnings);
     let digest = plan.digest.clone();
-    world.live.neighbours = Neighbours::default();
+    world.live.neighbours = Fetched::Found(Neighbours::default());
     assert_eq!(world.plan().digest, digest, "they come and go");
 }
 

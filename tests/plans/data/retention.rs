@@ -12,7 +12,9 @@ use etcdctl_stack::{
         adjust_to_live, settings_before, unknown,
     },
     value::{member::Id, object::Object},
-    world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::RunRecord},
+    world::observed::{
+        DormantCluster, Effort, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::RunRecord,
+    },
 };
 use serde_json::{Value, json};
 
@@ -67,6 +69,7 @@ fn listing(ages: &[i64]) -> Snapshots {
     Snapshots {
         found: ages.iter().map(snapshot).collect(),
         places: vec!["s3://backups".into()],
+        effort: Some(Effort::Quick),
         ..Snapshots::default()
     }
 }

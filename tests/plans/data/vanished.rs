@@ -4,7 +4,7 @@ use etcdctl_stack::{
     plan::{Allowances, Caller, PlanInputs, PlannedFile, WarningCode, plan},
     stack::parse_and_check,
     value::member::Id,
-    world::observed::{KnownSnapshot, Lookup},
+    world::observed::{Effort, KnownSnapshot, Lookup},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -105,7 +105,7 @@ fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
     assert!(!needs_consent(&world));
     warns_of(&world.plan(), "`apply` first looks for snapshots");
 
-    world.live.snapshots.is_thorough = true;
+    world.live.snapshots.effort = Some(Effort::Thorough);
     assert!(needs_consent(&world));
     warns_of(&world.plan(), "the bucket refuses the key");
 }

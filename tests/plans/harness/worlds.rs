@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        DryRun, EtcdState, Fetched, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission,
-        Pod, Pvc, SecretFacts, StorageClass, Target, Traits,
+        DryRun, EtcdState, Fetched, Handshakes, Journal, Live, Lookup, Members, Neighbours, Node, Observed,
+        Permission, Pod, Pvc, SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, RecordedMember},
     },
 };
@@ -342,7 +342,9 @@ pub fn empty(desired: &Desired) -> Observed {
         rights: vec![right],
         lease: Lookup::Absent,
         journal: Lookup::Absent,
-        ..Live::unread()
+        previous_owner: Lookup::Absent,
+        neighbours: Fetched::Found(Neighbours::default()),
+        ..Live::default()
     };
     Observed { live, dry_runs: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }

@@ -8,7 +8,7 @@ use crate::harness::worlds::World;
 /// A new stack beside one with three PVCs.
 fn beside_payments() -> World {
     let mut world = World::with_namespace();
-    world.live.neighbours.stacks = [("payments".to_owned(), 3)].into();
+    world.live.other_stacks = [("payments".to_owned(), 3)].into();
     world
 }
 
@@ -32,6 +32,6 @@ fn no_rename_warning_if_the_other_stack_has_a_file_or_this_stack_has_members() {
     assert_eq!(renamed(&world.desired, &world.live, |stack| stack == "payments"), None);
     // Once it has members of its own, it is not new.
     let mut world = World::bootstrapped();
-    world.live.neighbours.stacks = beside_payments().live.neighbours.stacks;
+    world.live.other_stacks = beside_payments().live.other_stacks;
     assert_eq!(renamed(&world.desired, &world.live, |_| false), None);
 }

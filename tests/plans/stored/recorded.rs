@@ -131,7 +131,7 @@ fn needs_more_than_is_recorded(world: &World) -> bool {
 pub fn agreed(world: &World, plan: Plan) -> Plan {
     let allowed = world.live.rights.iter().all(|right| right.allowed);
     // What else lives in a namespace is not recorded.
-    let alone = world.live.neighbours.owned.is_empty()
+    let alone = world.live.neighbours.found().is_some_and(|neighbours| neighbours.owned.is_empty())
         && world.intent.delete.iter().all(|one| one.kind != Kind::Namespace);
     if !(world.dry_runs.is_empty() && allowed && alone) || needs_more_than_is_recorded(world) {
         return plan;

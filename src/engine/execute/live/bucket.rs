@@ -9,7 +9,7 @@ use crate::{
     backup::{
         self,
         snapshot::destroyed::DestroyMark,
-        store::{self, Effort, Store, search},
+        store::{self, Store, search},
     },
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
@@ -22,7 +22,7 @@ use crate::{
         transfer::Update,
     },
     world::{
-        observed::{FailedTest, KnownSnapshot, ancestry::Choice},
+        observed::{Effort, FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
             backup_choice::BackupAssessment,
             pvcs::disk_waits::describe_start_wait,

@@ -30,7 +30,7 @@ use crate::{
         object::{Object, ObjectKey},
         route::Route,
     },
-    world::observed::{Lookup, journal::Snapshot},
+    world::observed::{Effort, Lookup, journal::Snapshot},
 };
 
 /// A run's snapshot destinations, and details of the snapshots that it has saved.
@@ -287,7 +287,7 @@ impl LiveWorld {
             let location = Location::named(&file.path).map_err(refused)?;
             let fetched = location.fetch_as_planned(stack, self.snapshot_dir()?, &file.sha256).await;
             let (path, sha256) = fetched.map_err(|error| refused(error.with_help()))?;
-            let found = store::look_for(&path.to_string_lossy(), &sha256, stack, store::Effort::Quick).await;
+            let found = store::look_for(&path.to_string_lossy(), &sha256, stack, Effort::Quick).await;
             found
                 .found()
                 .copied()

@@ -40,7 +40,8 @@ pub fn namespace_to_delete(
              PVCs and CA Secrets)",
         );
     }
-    if let Some(others) = live.neighbours.describe() {
+    let neighbours = live.known_neighbours();
+    if let Some(others) = neighbours.describe() {
         let reason = format!("`{key}` contains objects that do not belong to this stack: {others}");
         block(
             Code::NamespaceNotEmpty,
@@ -48,7 +49,7 @@ pub fn namespace_to_delete(
             "leave the namespace out of `--delete`, or delete those objects first",
         );
     }
-    if let Some(unread) = live.neighbours.describe_unread() {
+    if let Some(unread) = neighbours.describe_unread() {
         let reason = format!("cannot tell what else is in `{key}`: {unread} cannot be listed");
         block(
             Code::NamespaceNotRead,
