@@ -42,7 +42,10 @@ pub struct Registered(PathBuf, String);
 impl Registered {
     pub fn as_it_is(place: &Place, node: &str) -> Self {
         let mut saved = kubectl(&["get", "node", node, "-o", "json"]).expect(0).json();
-        saved["metadata"] = json!({ "name": node, "labels": saved["metadata"]["labels"] });
+        let metadata = saved["metadata"].take();
+        // Without the kubelet's annotation, no controller would attach disks to the node.
+        saved["metadata"] =
+            json!({ "name": node, "labels": metadata["labels"], "annotations": metadata["annotations"] });
         let file = place.write_file("node.json", saved.to_string());
         Registered(file, node.to_owned())
     }
