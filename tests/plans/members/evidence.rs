@@ -189,7 +189,7 @@ fn status_suggests_checking_the_network_after_repeated_join_failures() {
         &["likely: the members' names", "Next: fix DNS", "no NetworkPolicy blocks"],
         &["normal", "--replace"],
     );
-    crashing(&mut world, 1, 3, words).log = Some(Vec::new());
+    crashing(&mut world, 1, 2, words).log = Some(Vec::new());
     says(
         &world,
         &["keeps failing to join", "check NetworkPolicies", "docs/production.md"],

@@ -149,3 +149,30 @@ fn rollback_abandons_the_old_timeline_but_keeps_the_new_branch() {
     let given_up = abandoned_flag_per_copy(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
     assert_eq!(given_up, [true, false, true]);
 }
+
+#[test]
+fn timeline_after_a_gap_does_not_contain_a_snapshot_that_is_ahead_of_its_start() {
+    let logs = [
+        timeline("first", Origin::First, (1, 0), (100, 10)),
+        timeline("second", Origin::Gap("first".to_owned()), (150, 120), (200, 130)),
+    ];
+    assert_eq!(heads(&backups(&[snapshot("a.db", 140, 100)], &logs), None), ["second"]);
+    assert!(heads(&backups(&[snapshot("a.db", 160, 100)], &logs), None).contains(&"a"));
+}
+
+#[test]
+fn abandoned_backup_is_recognized_up_to_its_last_revision_and_an_unknown_one_is_not_abandoned() {
+    let mut all = backups(&[snapshot("a.db", 100, 0)], &[]);
+    all.ancestry.choice = Some(choice(2, JUMP + 100, None, &[("a", 100)]));
+    let assessment = BackupAssessment::of(&all);
+    let is_abandoned = |path: &str| assessment.is_backup_abandoned(&snapshot(path, 100, 0));
+    assert_eq!(["a.db", "a.db@100", "a.db@101", "b.db"].map(is_abandoned), [true, true, false, false]);
+}
+
+#[test]
+fn choice_keeps_the_backup_closest_below_its_revision_and_abandons_later_ones() {
+    let saved = [snapshot("a.db", 100, 0), snapshot("b.db", 200, 5), snapshot("c.db", 300, 10)];
+    let all = backups(&saved, &[]);
+    let filled = BackupAssessment::of(&all).fill_in_abandoned_backups(choice(1, 250, None, &[]));
+    assert_eq!(filled, choice(1, 250, None, &[("c", 300)]));
+}
