@@ -38,7 +38,11 @@ impl HttpService for Limited {
     fn call<'s: 'f, 'f>(&'s self, request: HttpRequest) -> BoxFuture<'f, Result<HttpResponse, HttpError>> {
         Box::pin(async move {
             let is_streamed = request.extensions().get::<Streamed>().is_some();
-            let response = self.0.execute(request).await.map_err(retryable_if_unsent)?;
+            // Azure deletes through its batch API.
+            let deletes = request.method() == http::Method::DELETE
+                || request.uri().query().is_some_and(|query| query.contains("comp=batch"));
+            let make_retryable = if deletes { retryable_if_broken } else { retryable_if_unsent };
+            let response = self.0.execute(request).await.map_err(make_retryable)?;
             if is_streamed && response.status().is_success() {
                 return Ok(response);
             }
@@ -61,12 +65,46 @@ fn retryable_if_unsent(error: HttpError) -> HttpError {
     if is_unsent { HttpError::new(HttpErrorKind::Request, error) } else { error }
 }
 
+/// Lets the library retry a deletion whose connection broke. The library would not, but a deletion is safe to repeat.
+fn retryable_if_broken(error: HttpError) -> HttpError {
+    match error.kind() {
+        HttpErrorKind::Interrupted | HttpErrorKind::Timeout => HttpError::new(HttpErrorKind::Request, error),
+        _ => retryable_if_unsent(error),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use hyper::client::conn::http1;
     use hyper_util::rt::TokioIo;
+    use tokio::{io::AsyncWriteExt as _, net::TcpListener};
 
     use super::*;
+    use crate::backup::bucket::Bucket;
+
+    #[tokio::test]
+    async fn deletion_is_retried_if_its_connection_is_reset() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let endpoint = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(async move {
+            let (first, _) = listener.accept().await.unwrap();
+            // Closing a socket with unread data resets its connection.
+            first.peek(&mut [0]).await.unwrap();
+            drop(first);
+            let (mut second, _) = listener.accept().await.unwrap();
+            second.peek(&mut [0]).await.unwrap();
+            second.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await.unwrap();
+            std::future::pending::<()>().await;
+        });
+        let variables = [
+            ("AWS_ENDPOINT_URL", endpoint.as_str()),
+            ("AWS_ACCESS_KEY_ID", "id"),
+            ("AWS_SECRET_ACCESS_KEY", "key"),
+        ];
+        let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let address = "s3://backups/a.db".parse().unwrap();
+        Bucket::with(&address, variables, None).unwrap().delete(&address).await.unwrap();
+    }
 
     #[tokio::test]
     async fn request_is_retried_if_its_connection_closes_before_it_is_sent() {
