@@ -421,7 +421,7 @@ pub(super) struct BackupSection {
     pub continuous: Option<String>,
     /// Encrypt everything in the bucket to these [age](https://age-encryption.org) public keys. To decrypt, put
     /// one of the private keys into `secret` as ESTACK_AGE_KEY. Without `image`, set that variable on your machine.
-    #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]
+    #[schemars(length(min = 1), extend("examples" = [["age1..."]]))]
     pub encrypt_to: Option<Vec<String>>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
     /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that CA is trusted too.

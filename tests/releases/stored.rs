@@ -64,10 +64,14 @@ fn moves_of(plan: &Value) -> Vec<&Value> {
 }
 
 #[test]
-fn stack_files_from_earlier_releases_are_still_valid() {
+fn stack_files_from_earlier_releases_are_still_valid_with_a_key_of_your_own() {
+    const EXAMPLE_KEY: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+    const OWN_KEY: &str = "age12rygkjpq83pe48zmu82k9vx89hyws50dctlkx0dzffsygvs9dqtsd5ng3g";
     for file in releases().iter().flat_map(|release| entries(&release.join("stacks"))) {
         if file.extension().is_some_and(|extension| extension == "toml") {
-            let checked = crate::run(Path::new("/"), &["check", &file.to_string_lossy()]);
+            let copy = tempfile::Builder::new().suffix(".toml").tempfile().expect("a file");
+            std::fs::write(&copy, text(&file).replace(EXAMPLE_KEY, OWN_KEY)).expect("room");
+            let checked = crate::run(Path::new("/"), &["check", &copy.path().to_string_lossy()]);
             assert!(checked.status.success(), "{file:?}: {}", String::from_utf8_lossy(&checked.stderr));
         }
     }

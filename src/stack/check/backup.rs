@@ -12,6 +12,9 @@ use crate::{
 
 use super::{check_item_syntax, check_optional_syntax, check_syntax, parse_bytes, parse_duration};
 
+/// The public key from age's documentation, which our manual and examples used to show.
+const EXAMPLE_KEY: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+
 /// Earlier releases can list at most one million objects. A change log of two weeks stays below that limit.
 const MAX_CONTINUOUS_HOURS: u64 = 336;
 
@@ -224,6 +227,11 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
     check_item_syntax(f, key, &keys, "an age public key", |public_key| {
         recipient::parse(public_key).map(drop)
     });
+    if keys.iter().any(|public_key| public_key == EXAMPLE_KEY) {
+        f.error_unless_stored("stack::bad_text", key, format!("`{key}` has an example key"))
+            .label("you do not have its private key, so you could not restore the backups")
+            .help("run `age-keygen -o backup.key`, and use the public key that it prints");
+    }
     if keys
         .windows(2)
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))

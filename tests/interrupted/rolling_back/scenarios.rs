@@ -396,7 +396,7 @@ fn rollback_to_a_harmful_hand_edit_says_that_the_member_is_still_down() {
 
 #[test]
 fn rollback_of_a_new_encryption_key_says_to_keep_its_private_key() {
-    const KEY: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+    const KEY: &str = "age12rygkjpq83pe48zmu82k9vx89hyws50dctlkx0dzffsygvs9dqtsd5ng3g";
     let mut user = User::with_cluster(3, Executor::RollsBack);
     user.edit(OLD_VERSION, &backups_to("old"));
     user.apply();
