@@ -112,6 +112,7 @@ pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub(crate) use model::allowances::ALL_PVCS;
 pub use model::allowances::Allowances;
+pub use model::backups::PlannedBackups;
 pub use model::blocked::{Blocked, Contested, Fact};
 pub use model::change::{FieldIndex, broken_at, differences, stable};
 pub use model::check::{Check, CheckKind, CheckOutcome};
@@ -127,7 +128,6 @@ pub use model::needs::{Counts, Needs};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::{NoRollback, Rollback};
-pub use model::safeguards::{settings_after_success, settings_before};
 pub use model::source::{ChangeSource, FieldChange};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode, WhyNoConsent};
@@ -135,6 +135,7 @@ pub use objects::adjust::adjust_to_live;
 pub(crate) use objects::adjust::has_settings_of;
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::objects_to_dry_run;
+pub use objects::holds::without_ended_holds;
 pub use objects::immutable::never_changes;
 pub(crate) use objects::plaintext_stage::describe_unfinished_adoption;
 pub use offline::Against;
@@ -193,6 +194,10 @@ pub struct Draft {
     /// names them in a warning.
     #[serde(skip)]
     pub adopted_accounts: Option<AuthRecord>,
+    /// The backup settings for the journal. `None` if the run leaves that record alone. A saved plan has the CronJob
+    /// and a warning instead.
+    #[serde(skip)]
+    pub backups: Option<PlannedBackups>,
     /// How the live keys differ from the keys to restore, if they were compared. Not part of the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<KeyChanges>,

@@ -32,7 +32,7 @@ pub mod quantity;
 pub mod recipient;
 pub(crate) mod references;
 pub mod repair;
-pub(crate) mod retention;
+pub mod retention;
 pub mod revocation;
 pub mod route;
 pub mod safeguard;

@@ -47,7 +47,7 @@ pub(crate) use connect::has_credentials;
 use connect::{Checksums, Purpose, Server, Settings};
 pub(crate) use encryption::reports_missing_key;
 use encryption::{Keys, is_encrypted};
-pub(crate) use help::help_for_wrong_setting;
+pub(crate) use help::{advise_for_pod, help_for_wrong_setting};
 use messages::describe_failed_request;
 pub(crate) use outage::outlast_outages;
 pub(crate) use relay::Relay;

@@ -37,8 +37,8 @@ pub enum BackupFailure {
     /// The snapshot was stored here without a proof. A pod's error has no separate help, so the text has the advice.
     #[error(
         "the keys in {VARIABLE} cannot decrypt the new snapshot, so it does not count as tested, and no old \
-         backups were deleted. Correct `backup.encrypt_to`, or add its private key to {VARIABLE}. The snapshot \
-         is {0}"
+         backups were deleted. Correct `backup.encrypt_to`, or add its private key to {VARIABLE}. To keep the \
+         private key offline, remove {VARIABLE} from the Secret. The snapshot is {0}"
     )]
     WrongKey(store::Location),
     #[error("{0}")]

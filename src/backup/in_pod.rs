@@ -61,7 +61,7 @@ pub async fn save(
 }
 
 /// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first. If the PVC is full, deletes
-/// what `retention` does not keep, and tries again.
+/// what `retention` can spare, and tries again.
 ///
 /// With a wrong key, the snapshot is still stored, because the right key may exist elsewhere. But nothing is deleted,
 /// and a snapshot that was to be proven fails with [`BackupFailure::WrongKey`].
@@ -69,7 +69,7 @@ pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
     install: &Install,
-    retention: Retention,
+    retention: &Retention,
     clock: &Clock,
     mut say: impl FnMut(&str),
 ) -> Result<Stored, BackupFailure> {
@@ -82,7 +82,7 @@ pub async fn store(
     };
     let has_wrong_key = store.has_wrong_key().await?;
     let mut stored = store.move_to_bucket(file, &mut say).await;
-    if matches!(&stored, Err(store::Error::NotStored { error, .. }) if error.is_pvc_full())
+    while matches!(&stored, Err(store::Error::NotStored { error, .. }) if error.is_pvc_full())
         && !has_wrong_key
         && store.make_room(retention, install, clock.now(), &mut say).await
     {

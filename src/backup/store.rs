@@ -17,7 +17,7 @@ use super::{
         catalog::Catalog,
         recipe::{Found, On},
     },
-    snapshot::{self, Decryption, Place, SavedSnapshot, destroyed::DestroyMark, marks},
+    snapshot::{self, Place, SavedSnapshot, destroyed::DestroyMark, marks},
 };
 use crate::{
     desired::BUCKET_SECRET,
@@ -438,7 +438,7 @@ impl<'a> Store<'a> {
     /// Whether this process has private keys, but none that opens the snapshots that it stores. Sends no request.
     pub async fn has_wrong_key(&self) -> Result<bool, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(false) };
-        Ok(self.open(below).await?.decryption_of_new_snapshots(below) == Some(Decryption::Failed))
+        Ok(self.open(below).await?.has_wrong_key(below))
     }
 
     /// Moves a local snapshot, its proof and its mark to the bucket. The files stay in place if the upload fails, or if this

@@ -107,7 +107,7 @@ use held::Held;
 pub use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
-pub use record_run::{finished, forget_settings_before, update_journal};
+pub use record_run::{finished, update_journal};
 pub(crate) use roll_back::{RollbackEnd, execute_rollback};
 use template_change::UnableToStart;
 pub(crate) use template_change::{Execution, TemplateChange, execute_template_change};

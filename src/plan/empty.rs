@@ -29,6 +29,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         access: Vec::new(),
         kept_accounts: live.journal.found().and_then(|journal| journal.accounts.kept.clone()),
         adopted_accounts: None,
+        backups: None,
         keys: None,
         steps: Vec::new(),
         blocked: Vec::new(),

@@ -127,6 +127,7 @@ fn add_live_findings(
     let live = &observed.live;
     if let Some(file) = file {
         helm::block_repeated_attempt(plan, file.path, file.text, desired, live, now);
+        helm::rollback::exempt(plan, file, live, now);
     }
     plan.rollback = rollback::promise(plan, desired, live);
     let Some(file) = file else { return };

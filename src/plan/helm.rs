@@ -1,15 +1,13 @@
-//! Approval tokens, instructions, blockers and warnings for stacks that a Helm release manages.
-
-use std::collections::BTreeSet;
+//! Instructions, blockers and warnings for stacks that a Helm release manages.
 
 use jiff::{SignedDuration, Timestamp};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::{
     desired::Desired,
     plan::{
-        Action, Approval, Blocked, Code, Command, Digest, Draft, Flag, Intent, Plan, Warning, WarningCode,
-        failed_start::read_record, missing_keys, model::grant::Binding, rollback, served, vanished,
+        self, Action, Approval, Blocked, Code, Command, Digest, Draft, Intent, Plan, Warning, WarningCode,
+        failed_start::read_record, missing_keys, served,
     },
     stack::{
         Stack,
@@ -17,14 +15,17 @@ use crate::{
         parse_stored,
     },
     value::{
-        canonical::sha256,
         message::{Message, message},
-        object::{Kind, Named, Object, ObjectKey},
         safeguard::Safeguard,
         shell::quoted,
     },
     world::observed::{Live, Observed, ResolvedIntent, template_record::HelmRevision},
 };
+
+pub mod rollback;
+mod token;
+
+pub use token::{allowances_granted_by_token, required_helm_allowances};
 
 /// How long after a rollback the Jobs of the same Helm revision refuse to try again. Under Argo CD, every sync has the
 /// same revision, so the refusal must expire.
@@ -69,110 +70,36 @@ pub(super) fn block_repeated_attempt(
     live: &Live,
     now: Timestamp,
 ) {
-    let Some(failure) = rollback::repeated_failure(desired, live) else { return };
+    let Some(failure) = plan::rollback::repeated_failure(desired, live) else { return };
     let is_same_upgrade = failure.helm == helm_revision(text) && now < failure.at + SAME_UPGRADE_TIME;
     if file == IN_JOBS && is_same_upgrade && plan.resolved_intent.end.is_none() {
         let help = message!(
             "{next_step}. To try the same values again, start a new upgrade, or under Argo CD, sync in \
              {minutes} minutes",
-            next_step = rollback::describe_next_step(desired, live, &read_record(live)),
+            next_step = plan::rollback::describe_next_step(desired, live, &read_record(live)),
             minutes = SAME_UPGRADE_TIME.as_mins()
         );
-        let reason = rollback::describe_failure(desired, &failure);
+        let reason = plan::rollback::describe_failure(desired, &failure);
         plan.warnings.retain(|warning| warning.code != WarningCode::TemplateFailedBefore);
         plan.blocked.push(Blocked::because(Code::TemplateFailed, reason, help));
     }
+}
+
+/// Returns true if `text` is a Job's stack file, and the backup test has just failed another Job of the same upgrade.
+/// This Job finds the settings unchanged, but must not turn that failure into a success.
+pub(crate) fn has_upgrade_failed_backup_test(file: &str, text: &str, live: &Live, now: Timestamp) -> bool {
+    let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    file == IN_JOBS
+        && last_run.is_some_and(|run| run.stack == text)
+        && live
+            .failed_backup_test()
+            .is_some_and(|test| test.has_failed_run && now < test.at + SAME_UPGRADE_TIME)
 }
 
 /// Returns the Helm release that supplied the last run's stack file. Returns `None` if that run was a `destroy` or
 /// `release`.
 pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?.stack)
-}
-
-/// Returns the flags that a plan needs and that a token can give, or `None` if it needs none of them.
-///
-/// The `once` field holds the token. It is derived from the stack, and from what each grant is bound to. It therefore
-/// cannot approve a different change, or the same change twice.
-pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Option<Allow> {
-    let mut allow = Allow::default();
-    let mut kinds = Vec::new();
-    let mut identities = BTreeSet::new();
-    for grant in plan.grants().0 {
-        let Some(binding) = grant.binding() else { continue };
-        identities.insert(identify(&binding, stack, live).to_string());
-        kinds.push(match grant.flag() {
-            Flag::DataLoss(pvc) => {
-                allow.data_loss.push(pvc);
-                "data-loss"
-            }
-            Flag::Delete(object) => {
-                allow.delete.push(object.to_string());
-                "delete"
-            }
-            Flag::Downtime => {
-                allow.downtime = true;
-                "downtime"
-            }
-            Flag::Rollback => {
-                allow.empty_cluster = true;
-                "empty"
-            }
-        });
-    }
-    kinds.dedup();
-    let hash = sha256(&json!([stack, plan.needs(), identities]));
-    allow.once = format!("{}-{}", kinds.join("-"), &hash[..12]);
-    (!kinds.is_empty()).then_some(allow)
-}
-
-/// Returns the live state that a token is bound to.
-fn identify(binding: &Binding<'_>, stack: &Stack, live: &Live) -> Value {
-    match *binding {
-        Binding::Pvc(name) => json!(live.pvc(name).map(|pvc| &pvc.uid)),
-        Binding::Pod(name) => json!(live.pod(name).map(|pod| &pod.uid)),
-        Binding::Object(named) => {
-            let objects = live.objects.iter().filter(|(key, _)| Named::from(*key) == *named);
-            objects.filter_map(|(_, object)| object.found()?.uid()).collect()
-        }
-        Binding::Settings => json!(safeguarded_object_versions(live)),
-        Binding::SettingsAndPods => {
-            let pods = live.pods.found().into_iter().flatten().map(|pod| pod.uid.clone());
-            pods.chain(safeguarded_object_versions(live)).collect()
-        }
-        Binding::Loss => identify_loss(stack, live),
-    }
-}
-
-/// Identifies one loss of a cluster by the namespace's UID and the newest backup. A later loss differs in at least one
-/// of them, unless no backup was made in between.
-fn identify_loss(stack: &Stack, live: &Live) -> Value {
-    let namespace = live.object(&ObjectKey::cluster_wide(Kind::Namespace, &stack.namespace));
-    let newest = vanished::newest_backup_of_lost_data(live);
-    json!([
-        namespace.and_then(Object::uid),
-        newest.map(|backup| (backup.cluster_id, backup.revision, backup.saved_at))
-    ])
-}
-
-/// Returns the UID and generation of each CronJob and NetworkPolicy. A safeguard has no UID, so without these, a token
-/// that once lowered `backup.keep` would lower it again after it was raised.
-fn safeguarded_object_versions(live: &Live) -> Vec<String> {
-    let objects =
-        live.objects.iter().filter(|(key, _)| [Kind::CronJob, Kind::NetworkPolicy].contains(&key.kind));
-    let metadata = objects.filter_map(|(_, object)| Some(&object.found()?.body["metadata"]));
-    metadata.map(|metadata| format!("{}/{}", metadata["uid"], metadata["generation"])).collect()
-}
-
-/// Returns the allowances that the token in `tool.allow.once` grants. A token is valid if it matches this plan. It is
-/// also valid if it approved an unfinished run with the same stack configuration.
-pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
-    let resumed = || {
-        let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
-        // An earlier release leaves a rollback unfinished, with the file and the spent token of an earlier run.
-        if rollback::is_rollback(run, live) { None } else { Release::of(&run.stack)?.settings?.granted }
-    };
-    required_helm_allowances(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
 }
 
 /// Describes an upgrade's destructive effects and the `--set` flag that approves them. `values` is the prefix of

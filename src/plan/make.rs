@@ -123,7 +123,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);
     abandoning::add_warnings(plan, desired, observed, intent);
-    retention::check(plan, desired, &observed.live, now);
+    retention::check(plan, desired, &observed.live, intent);
     encryption::check_removal(plan, desired, &observed.live, intent);
     encryption::check_private_keys(plan, desired, &observed.live, intent);
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.

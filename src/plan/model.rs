@@ -2,6 +2,7 @@
 
 pub mod admission_help;
 pub mod allowances;
+pub mod backups;
 pub mod blocked;
 pub mod change;
 pub mod check;

@@ -6,8 +6,10 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Code, Cost, Draft, Intent, Warning, WarningCode, data::restore, model::facts::replicas,
-    objects::adjust::adjust_with_new_defaults,
+    Action, Blocked, Code, Cost, Draft, Intent, Warning, WarningCode,
+    data::restore,
+    model::facts::replicas,
+    objects::{adjust::adjust_with_new_defaults, holds::without_ended_holds},
 };
 use crate::{
     desired::{DISK, Desired, NewDefault},
@@ -30,7 +32,7 @@ pub fn renewed(
     }
     let restores = restore::pending(kept, live, &plan.resolved_intent).is_some();
     (intent.restart || restores || deletes_every_pod(kept, plan, live))
-        .then(|| adjust_with_new_defaults(wanted, live))
+        .then(|| without_ended_holds(adjust_with_new_defaults(wanted, live), intent))
 }
 
 /// Which defaults a plan uses.

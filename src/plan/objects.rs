@@ -5,6 +5,7 @@ pub mod as_applied;
 pub mod between_moves;
 pub mod changes_by_moves;
 pub mod dry_runs;
+pub mod holds;
 pub mod immutable;
 pub mod limit_ranges;
 pub mod plaintext_stage;

@@ -9,7 +9,7 @@ use self::Read::*;
 use super::{
     CheckKind, Draft, Ending, Intent, Restore, Warning, WarningCode, applications,
     check::{self, migration},
-    data::{encryption, restore::rebuild, retention, vanished},
+    data::{encryption, restore::rebuild, vanished},
     deletes,
     ending::has_foreign_pods,
     model::facts::is_scaled_to_zero,
@@ -93,7 +93,7 @@ pub(crate) enum Read {
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
     Evidence,
-    /// The stack's snapshots, for when a restore may be needed or their retention is shortened.
+    /// The stack's snapshots, for when a restore may be needed.
     Snapshots,
     /// Like `Snapshots`, but waits for the store, and starts a pod if this machine cannot read it.
     SnapshotsThoroughly,
@@ -247,8 +247,7 @@ pub(crate) fn missing_reads(
     let may_rely_on_pvc = desired.stack.backup_pvc_name().is_some()
         && (may_empty_nodes || !plan.pvcs_on_emptied_nodes().is_empty());
     let live = &observed.live;
-    let depends_on_snapshots =
-        vanished::creates_empty_cluster(plan, live) || retention::depends_on_snapshots(plan, desired, live);
+    let depends_on_snapshots = vanished::creates_empty_cluster(plan, live);
     let stops = stops::data_to_fetch(desired, observed, plan);
     let mut reads = select_reads([
         (PeerConnections, stops.peer_connections),

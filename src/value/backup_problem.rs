@@ -23,6 +23,8 @@ pub enum BackupProblem {
     PvcFull(KeptForever),
     /// The snapshot was stored, but expired backups could not be deleted. The string gives the reason.
     NotPruned(String),
+    /// An expired snapshot is kept, because no newer one is known to open.
+    DecryptionUntested,
     /// The snapshot was stored, but nothing was deleted, because the namespace may be a restored copy.
     Unadopted {
         /// The cluster IP that the Job expected the client Service to have.

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 mod span;
 
-pub use span::Span;
+pub use span::longest_span;
 
 /// The name and the five fields of each predefined schedule.
 const PREDEFINED_SCHEDULES: [(&str, &str); 7] = [

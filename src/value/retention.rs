@@ -1,8 +1,14 @@
-//! The settings that decide how long backups are kept, and which changes to them delete existing backups.
+//! The settings that decide how long backups are kept, and the holds that protect backups from a change to them.
+//!
+//! A shorter retention only applies to later backups. For example, a stack saves a snapshot every night, and `keep`
+//! falls from 14 to 2. The run records a [`Hold`], so each existing snapshot still stays until it is 14 days old.
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::cron::Span;
+use super::cron::longest_span;
+
+const SECONDS_PER_DAY: u64 = 86_400;
 
 /// The retention settings of a stack. The default keeps everything.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,16 +22,8 @@ pub struct Policy {
     pub continuous: Option<u64>,
 }
 
-/// A policy, and the schedule of the backups that apply it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Scheduled<'a> {
-    pub policy: Policy,
-    /// `backup.schedule`.
-    pub schedule: &'a str,
-}
-
 /// A store of backups, and the settings that prune it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StoreRetention {
     /// The URL of the bucket or PVC.
@@ -34,62 +32,78 @@ pub struct StoreRetention {
     pub server: Vec<String>,
     /// `backup.schedule`. Without it, the policy keeps everything.
     pub schedule: Option<String>,
+    /// The settings that the scheduled backups apply.
     pub policy: Policy,
 }
 
-/// A change of one setting, after which the next scheduled backup deletes backups that it would have kept.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reduction {
-    /// `from` is `None` if all snapshots were kept.
-    Keep { from: Option<u32>, to: u32 },
-    /// `to` is `None` if the setting is removed.
-    KeepDaily { from: u32, to: Option<u32> },
-    /// `from` is `None` if the setting is new, and `to` is `None` if it is removed.
-    Continuous { from: Option<u64>, to: Option<u64> },
-    /// The schedule runs more often, so the newest `keep` snapshots cover less time.
-    Schedule { keep: u32 },
+/// How long a retention keeps a backup, in seconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Window {
+    /// The age up to which a snapshot may be kept. `None` if snapshots are kept forever.
+    pub snapshots: Option<u64>,
+    /// `backup.continuous`.
+    pub change_log: Option<u64>,
+}
+
+/// Keeps the backups from before a change of the retention for as long as the earlier retention would have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Hold {
+    /// When the retention changed.
+    pub saved_before: Timestamp,
+    /// The window of the earlier retention.
+    pub window: Window,
 }
 
 impl StoreRetention {
-    /// Returns true if both settings are known to apply to the same backups.
-    pub fn is_same_store(&self, other: &StoreRetention) -> bool {
-        self.location == other.location && self.server == other.server
+    /// Returns the window to hold the existing backups for, or `None` if `next` keeps each of them at least as long.
+    ///
+    /// Any other schedule needs a hold, because its next run may come sooner.
+    pub fn window_to_hold(&self, next: &StoreRetention) -> Option<Window> {
+        let is_other_store = self.location != next.location || self.server != next.server;
+        let keeps_fewer = self.policy.keep.is_none()
+            || next.policy.keep < self.policy.keep
+            || next.policy.keep_daily < self.policy.keep_daily
+            || next.schedule != self.schedule;
+        let is_shorter = next.policy.keep.is_some() && keeps_fewer
+            || next.policy.continuous < self.policy.continuous
+            || next.policy != Policy::default() && is_other_store;
+        is_shorter.then(|| Window { snapshots: self.longest_lifetime(), change_log: self.policy.continuous })
     }
 
-    /// Returns the settings that keep less than `before` did, regardless of the store.
-    pub fn reductions_from(&self, before: &StoreRetention) -> Vec<Reduction> {
-        match self.scheduled().zip(before.scheduled()) {
-            Some((after, before)) => after.reductions_from(before),
-            None => self.policy.reductions_from(before.policy),
-        }
-    }
-
-    fn scheduled(&self) -> Option<Scheduled<'_>> {
-        Some(Scheduled { policy: self.policy, schedule: self.schedule.as_deref()? })
+    /// Returns the age up to which a snapshot may be kept if every scheduled backup succeeds. `None` means forever.
+    fn longest_lifetime(&self) -> Option<u64> {
+        let Policy { keep, keep_daily, continuous } = self.policy;
+        let schedule = self.schedule.as_deref()?;
+        let days = keep_daily.unwrap_or(0);
+        // The change log also needs the last snapshot from before its window.
+        let as_base = continuous.map_or(Some(0), |seconds| Some(seconds + longest_span(schedule, 1)?))?;
+        // `keep_daily` only counts the days that have a snapshot.
+        let daily = longest_span(schedule, days)?.max(u64::from(days) * SECONDS_PER_DAY);
+        Some(longest_span(schedule, keep?)?.max(daily).max(as_base))
     }
 }
 
-impl Scheduled<'_> {
-    /// Returns the settings that make these backups keep less than `before` did.
-    pub fn reductions_from(self, before: Scheduled<'_>) -> Vec<Reduction> {
-        let mut reductions = self.policy.reductions_from(before.policy);
-        reductions.extend(self.schedule_reduction_from(before));
-        reductions
+impl Hold {
+    /// Returns the time from which snapshots are still held at `now`. It is after `saved_before` once none is left.
+    pub fn snapshots_since(self, now: Timestamp) -> Timestamp {
+        self.window.snapshots.map_or(Timestamp::MIN, |seconds| earlier_by(now, seconds))
     }
 
-    /// A snapshot expires after `keep` further runs. A more frequent schedule brings that forward, unless `keep` rises
-    /// enough to make up for it.
-    fn schedule_reduction_from(self, before: Scheduled<'_>) -> Option<Reduction> {
-        if self.schedule == before.schedule {
-            return None;
-        }
-        let keep = self.policy.keep?;
-        let lifetime = Span::of(self.schedule, keep)?;
-        let earlier_lifetime = Span::of(before.schedule, before.policy.keep?)?;
-        let runs_more_often = lifetime.is_shorter_than(Span::of(before.schedule, keep)?);
-        (runs_more_often && lifetime.is_shorter_than(earlier_lifetime))
-            .then_some(Reduction::Schedule { keep })
+    /// Returns the time from which the change log is still held at `now`, or `None` if no part of it is.
+    pub fn change_log_since(self, now: Timestamp) -> Option<Timestamp> {
+        Some(earlier_by(now, self.window.change_log?)).filter(|since| *since <= self.saved_before)
     }
+
+    /// Whether the hold no longer keeps anything.
+    pub fn has_expired(self, now: Timestamp) -> bool {
+        self.snapshots_since(now) > self.saved_before && self.change_log_since(now).is_none()
+    }
+}
+
+fn earlier_by(time: Timestamp, seconds: u64) -> Timestamp {
+    time.checked_sub(std::time::Duration::from_secs(seconds)).unwrap_or(Timestamp::MIN)
 }
 
 impl Policy {
@@ -112,29 +126,5 @@ impl Policy {
             keep_daily: value("--keep-daily="),
             continuous: value("--continuous=").map(u64::from),
         }
-    }
-
-    /// Returns the settings in which this policy keeps less than `before`.
-    pub fn reductions_from(self, before: Policy) -> Vec<Reduction> {
-        let mut reductions = Vec::new();
-        if let Some(to) = self.keep {
-            if before.keep.is_none_or(|from| to < from) {
-                reductions.push(Reduction::Keep { from: before.keep, to });
-            }
-            if let Some(from) = before.keep_daily.filter(|from| self.keep_daily < Some(*from)) {
-                reductions.push(Reduction::KeepDaily { from, to: self.keep_daily });
-            }
-        }
-        let shortens_log = match (before.continuous, self.continuous) {
-            (Some(from), Some(to)) => to < from,
-            // The change log stays, but `keep` now deletes the snapshots that the log needs.
-            (Some(_), None) => self.keep.is_some(),
-            // A change log from an earlier time has not been pruned since.
-            (None, to) => to.is_some(),
-        };
-        if shortens_log {
-            reductions.push(Reduction::Continuous { from: before.continuous, to: self.continuous });
-        }
-        reductions
     }
 }

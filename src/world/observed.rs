@@ -136,7 +136,7 @@ pub struct Live {
     pub has_snapshot: bool,
     /// Whether the last run's snapshot was found.
     pub saved_snapshot: Fetched<()>,
-    /// The stack's snapshots. Only listed if a restore may be needed, or if the plan shortens their retention.
+    /// The stack's snapshots. Only listed if a restore may be needed.
     pub snapshots: Snapshots,
     /// The differences between the live keys and the keys to restore, if a comparison was requested.
     pub keys: Option<Result<KeyChanges, NotCompared>>,

@@ -34,6 +34,7 @@ pub fn blank() -> Draft {
         guard: Default::default(),
         kept_accounts: None,
         adopted_accounts: None,
+        backups: None,
         keys: None,
         inventory: Default::default(),
         complete: true,

@@ -1,6 +1,6 @@
 //! Tests whether the private keys open the backups: those that a client would write, and those that are stored.
 
-use futures::{StreamExt as _, stream};
+use futures::{StreamExt as _, TryStreamExt as _, future, stream};
 
 use super::{Bucket, Error, is_encrypted};
 use crate::{
@@ -21,22 +21,31 @@ impl Bucket {
         if is_encrypted(&address) { self.keys.require_match(&address, &bytes) } else { Ok(()) }
     }
 
-    /// Like [`Self::require_decryptable`], but tells a missing key from a wrong one. Returns `None` if this client does
-    /// not encrypt.
-    pub(crate) fn decryption_of_new_snapshots(&self, below: &Address) -> Option<Decryption> {
-        if self.keys.public.is_empty() {
-            None
-        } else if !self.keys.has_private_key() {
-            Some(Decryption::NotTested)
-        } else if self.require_decryptable(below).is_ok() {
-            Some(Decryption::Tested)
-        } else {
-            Some(Decryption::Failed)
-        }
+    /// Whether this client has private keys, of which none opens what it writes.
+    pub(crate) fn has_wrong_key(&self, below: &Address) -> bool {
+        self.keys.has_private_key() && self.require_decryptable(below).is_err()
     }
 
-    /// Tries the private keys on each proven, encrypted snapshot, and updates its `decryption`. Does nothing without a
-    /// private key.
+    /// Reads a stored snapshot back, and decrypts all of it. Returns `None` if the snapshot is not encrypted, and fails
+    /// only if it is damaged.
+    pub(super) async fn decrypt_stored(&self, snapshot: &Address) -> Result<Option<Decryption>, Error> {
+        if !is_encrypted(snapshot) {
+            return Ok(None);
+        }
+        if !self.keys.has_private_key() {
+            return Ok(Some(Decryption::NotTested));
+        }
+        let read = async { self.stream_decrypted(snapshot).await?.try_for_each(|_| future::ok(())).await };
+        Ok(Some(match read.await {
+            Ok(()) => Decryption::Tested,
+            Err(error @ Error::Unusable(..)) => return Err(error),
+            Err(Error::Key(_)) => Decryption::Failed,
+            Err(_) => Decryption::NotTested,
+        }))
+    }
+
+    /// Tries the private keys on each proven, encrypted snapshot, and marks those that they do not open. Does nothing
+    /// without a private key.
     ///
     /// The proof is not enough, because the keys may have changed since it was written, and earlier releases also
     /// proved snapshots that no key opens. A snapshot whose header cannot be read counts as failed, which only causes
@@ -47,8 +56,9 @@ impl Bucket {
         }
         let encrypted = snapshots.iter_mut().filter(|snapshot| snapshot.decryption.is_some());
         let test = async |snapshot: &mut StoredSnapshot| {
-            let can_decrypt = self.can_decrypt(snapshot).await;
-            snapshot.decryption = Some(if can_decrypt { Decryption::Tested } else { Decryption::Failed });
+            if !self.can_decrypt(snapshot).await {
+                snapshot.decryption = Some(Decryption::Failed);
+            }
         };
         stream::iter(encrypted).for_each_concurrent(CONCURRENT_HEADER_READS, test).await;
     }

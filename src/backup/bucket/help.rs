@@ -1,5 +1,7 @@
 //! Advice for bucket errors.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use super::{Error, has_credentials};
 use crate::{
     stack::Cloud,
@@ -13,6 +15,13 @@ use crate::{
 /// The error codes for a bucket that does not exist. Google's XML API uses the same code as S3.
 const MISSING_BUCKET: [&str; 2] = ["NoSuchBucket", "ContainerNotFound"];
 
+static IS_IN_POD: AtomicBool = AtomicBool::new(false);
+
+/// Makes all advice from now on suit a pod, whose network and credentials are not those of the user's machine.
+pub(crate) fn advise_for_pod() {
+    IS_IN_POD.store(true, Ordering::SeqCst);
+}
+
 impl Error {
     /// Whether the server said that the bucket does not exist.
     pub(crate) fn is_missing_bucket(&self) -> bool {
@@ -24,8 +33,14 @@ impl Error {
         match self {
             Error::Settings(_) => Some(credentials_help(cloud).into()),
             Error::Refused { reason, .. } => {
-                let login = if has_credentials(cloud) { Login::Configured } else { Login::Missing };
-                help_for_failed_request(reason, cloud, login)
+                let sender = if IS_IN_POD.load(Ordering::SeqCst) {
+                    Sender::Pod
+                } else if has_credentials(cloud) {
+                    Sender::MachineWithLogin
+                } else {
+                    Sender::MachineWithoutLogin
+                };
+                help_for_failed_request(reason, cloud, sender)
             }
             Error::Key(_) => Some(message!(
                 "set {VARIABLE} to the private key for `backup.encrypt_to`. If the key was rotated, \
@@ -37,11 +52,12 @@ impl Error {
     }
 }
 
-/// Whether the environment has credentials for the bucket.
+/// Who has sent a request.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Login {
-    Configured,
-    Missing,
+enum Sender {
+    Pod,
+    MachineWithLogin,
+    MachineWithoutLogin,
 }
 
 /// Returns advice if the server's error shows that the bucket's name or region is wrong. That advice applies whether
@@ -57,8 +73,12 @@ pub(crate) fn help_for_wrong_setting(reason: &str) -> Option<&'static str> {
     }
 }
 
-fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<Message> {
+fn help_for_failed_request(reason: &str, cloud: Cloud, sender: Sender) -> Option<Message> {
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
+    let is_login_refused =
+        mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"]);
+    let is_unreachable =
+        mentions_any(&["onnection", "timed out", "lookup address", "unreachable", "No route"]);
     let help = if let Some(help) = help_for_wrong_setting(reason) {
         help
     } else if mentions_any(&["ProvisioningFailed", "ExternalProvisioning", "FailedBinding"]) {
@@ -74,12 +94,14 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<M
             "{backups} lists the backups in the bucket",
             backups = Command::tool("backups")
         ));
-    } else if login == Login::Missing
-        || mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
-    {
+    } else if sender == Sender::Pod && is_login_refused {
+        "check the credentials in `backup.secret`, or those of `backup.service_account`"
+    } else if sender == Sender::Pod && is_unreachable {
+        "check `backup.endpoint`, and that no NetworkPolicy keeps the stack's pods from reaching the bucket"
+    } else if sender == Sender::MachineWithoutLogin || is_login_refused {
         // Without credentials in the environment, a connection error may come from the cloud's metadata service.
         return Some(credentials_help(cloud).into());
-    } else if mentions_any(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
+    } else if is_unreachable {
         "check `backup.endpoint` and this machine's network connection to the bucket. To access the bucket \
          from a pod instead, set `backup.image`"
     } else {
@@ -107,6 +129,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn advice_in_a_pod_is_not_about_the_users_machine() {
+        for (reason, key) in
+            [("Connection reset by peer", "`backup.endpoint`"), ("ExpiredToken", "`backup.secret`")]
+        {
+            let help = help_for_failed_request(reason, Cloud::S3, Sender::Pod).unwrap().text();
+            assert!(
+                help.contains(key) && !help.contains("machine") && !help.contains("backup.image"),
+                "{help}"
+            );
+        }
+    }
+
+    #[test]
     fn advice_matches_the_cause_of_the_error() {
         for (reason, help) in [
             ("InvalidBucketName: The specified bucket is not valid.", "`backup.bucket`"),
@@ -116,10 +151,13 @@ mod tests {
             ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),
         ] {
             assert!(
-                help_for_failed_request(reason, Cloud::S3, Login::Configured).unwrap().text().contains(help),
+                help_for_failed_request(reason, Cloud::S3, Sender::MachineWithLogin)
+                    .unwrap()
+                    .text()
+                    .contains(help),
                 "{reason}"
             );
         }
-        assert_eq!(help_for_failed_request("SlowDown", Cloud::S3, Login::Configured), None);
+        assert_eq!(help_for_failed_request("SlowDown", Cloud::S3, Sender::MachineWithLogin), None);
     }
 }

@@ -166,8 +166,11 @@ impl Bucket {
         let marks = snapshot::directory::read_marks(file)
             .map_err(|reason| Error::File { path: file.to_owned(), reason })?;
         self.upload_snapshot_to(file, &to, &marks).await?;
-        let decryption = self.decryption_of_new_snapshots(below);
-        if snapshot::proof_of(file).exists() && decryption != Some(Decryption::Failed) {
+        if !snapshot::proof_of(file).exists() {
+            return Ok(to);
+        }
+        let decryption = self.decrypt_stored(&to).await?;
+        if decryption != Some(Decryption::Failed) {
             self.put_patiently(&prepare_proof(file, decryption)?, &metadata_address(&to, PROOF)).await?;
         }
         Ok(to)

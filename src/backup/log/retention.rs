@@ -6,10 +6,12 @@
 //! An install only deletes its own backups, and only counts those towards `keep`.
 //!
 //! A snapshot that fails to decrypt never takes the place of another. It is still kept for as long as any other
-//! snapshot would be, because its private key may have been moved offline.
+//! snapshot would be, because its private key may have been moved offline. The newest snapshot that is known to open
+//! is never deleted.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    ops::RangeInclusive,
     time::Duration,
 };
 
@@ -19,7 +21,11 @@ use serde::Serialize;
 use super::catalog::{Catalog, name};
 use crate::{
     backup::snapshot::{self, StoredSnapshot},
-    value::{install::Install, member::Id, retention::Policy},
+    value::{
+        install::Install,
+        member::Id,
+        retention::{Hold, Policy},
+    },
     world::rules::backup_choice::{Lineage, snapshot_base_name},
 };
 
@@ -27,14 +33,16 @@ use crate::{
 pub(super) const MAX_CLOCK_SKEW: SignedDuration = SignedDuration::from_mins(10);
 
 /// What the stack file asks to keep.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Retention {
     /// `backup.keep`. If it is `None`, no snapshot is deleted.
     pub keep: Option<usize>,
     /// `backup.keep_daily`.
     pub keep_daily: Option<usize>,
-    /// The earliest time that `backup.continuous` must be able to restore.
+    /// The earliest time that the change log must be able to restore, because of `backup.continuous` or a hold.
     pub since: Option<Timestamp>,
+    /// The periods whose snapshots are on hold.
+    pub held: Vec<RangeInclusive<Timestamp>>,
 }
 
 /// Why a snapshot is kept.
@@ -47,6 +55,10 @@ pub enum Reason {
     KeepDaily,
     /// The snapshot can be the base for a restore within the `backup.continuous` window.
     Continuous,
+    /// The snapshot was saved under a longer retention, which still applies to it.
+    Held,
+    /// The snapshot has expired, but no newer one is known to open.
+    KnownToOpen,
     /// The snapshot is not a known ancestor of the newest snapshot, so it could have writes that exist nowhere else.
     OtherHistory,
     /// Another install saved the snapshot. Always accompanies `OtherHistory`.
@@ -58,17 +70,20 @@ pub enum Reason {
 }
 
 impl Retention {
-    /// Returns what `policy` keeps at the time `now`.
-    pub fn of(Policy { keep, keep_daily, continuous }: Policy, now: Timestamp) -> Self {
+    /// Returns what `policy` and `holds` keep at the time `now`.
+    pub fn of(Policy { keep, keep_daily, continuous }: Policy, holds: &[Hold], now: Timestamp) -> Self {
+        let held_logs = holds.iter().filter_map(|hold| hold.change_log_since(now));
         Retention {
             keep: keep.map(|keep| keep as usize),
             keep_daily: keep_daily.map(|days| days as usize),
-            since: continuous.map(|seconds| now - Duration::from_secs(seconds)),
+            since: continuous
+                .map(|seconds| held_logs.fold(now - Duration::from_secs(seconds), Timestamp::min)),
+            held: holds.iter().map(|hold| hold.snapshots_since(now)..=hold.saved_before).collect(),
         }
     }
 
     /// Returns the snapshots that can be deleted now that the snapshot named `newest` exists.
-    pub fn outdated(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<StoredSnapshot> {
+    pub fn outdated(&self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<StoredSnapshot> {
         let judged = catalog.snapshots.iter().zip(self.reasons(catalog, newest, install));
         judged.filter(|(_, reasons)| reasons.is_empty()).map(|(snapshot, _)| snapshot.clone()).collect()
     }
@@ -79,7 +94,7 @@ impl Retention {
     /// Just after a restore, that snapshot is from the replaced cluster. The restored snapshot is then the only backup of
     /// the current data, so it stays however old it is.
     pub fn outdated_before_upload(
-        self,
+        &self,
         catalog: &Catalog,
         install: &Install,
         now: Timestamp,
@@ -90,8 +105,19 @@ impl Retention {
         outdated
     }
 
+    /// Returns the snapshots to delete from a full PVC: those that have expired, or else the oldest one that only a hold
+    /// keeps. Having no new backup at all would be worse than losing that one early.
+    pub fn to_make_room(&self, catalog: &Catalog, install: &Install, now: Timestamp) -> Vec<StoredSnapshot> {
+        let expired = self.outdated_before_upload(catalog, install, now);
+        if !expired.is_empty() {
+            return expired;
+        }
+        let without_holds = Retention { held: Vec::new(), ..self.clone() };
+        Vec::from_iter(without_holds.outdated_before_upload(catalog, install, now).pop())
+    }
+
     /// Returns the reasons to keep each snapshot, in the order of the catalog.
-    pub fn reasons(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Vec<Reason>> {
+    pub fn reasons(&self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Vec<Reason>> {
         let install = &with_recorded_random_ids(install, catalog);
         let mut history = snapshot_and_ancestors(catalog, newest);
         history.retain(|snapshot| is_owned(snapshot, install));
@@ -115,6 +141,8 @@ impl Retention {
         let log_needs_from = self.since.map(|since| {
             oldest_needed_snapshot(&history, since).map_or(Timestamp::MIN, |snapshot| snapshot.saved_at)
         });
+        let known_to_open = history.iter().filter(|snapshot| snapshot.is_known_to_open());
+        let last_known_to_open = known_to_open.max_by_key(|snapshot| snapshot.saved_at);
         let reasons = |snapshot: &StoredSnapshot| {
             if !history.contains(snapshot) {
                 return reasons_outside_history(snapshot, install);
@@ -123,8 +151,14 @@ impl Retention {
                 (Reason::Keep, !beyond_keep.contains(&snapshot)),
                 (Reason::KeepDaily, daily.as_ref().is_some_and(|daily| daily.contains(&snapshot))),
                 (Reason::Continuous, log_needs_from.is_some_and(|from| snapshot.saved_at >= from)),
+                (Reason::Held, self.held.iter().any(|period| period.contains(&snapshot.saved_at))),
             ];
-            rules.into_iter().filter_map(|(reason, applies)| applies.then_some(reason)).collect()
+            let mut reasons =
+                Vec::from_iter(rules.into_iter().filter_map(|(reason, applies)| applies.then_some(reason)));
+            if reasons.is_empty() && last_known_to_open == Some(snapshot) {
+                reasons.push(Reason::KnownToOpen);
+            }
+            reasons
         };
         catalog.snapshots.iter().map(reasons).collect()
     }

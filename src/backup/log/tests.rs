@@ -3,6 +3,7 @@
 
 mod choosing;
 mod deleting;
+mod edits;
 mod histories;
 mod installs;
 mod reading;

@@ -62,9 +62,9 @@ pub struct StoredSnapshot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Decryption {
-    /// A private key has matched.
+    /// The stored file has been decrypted.
     Tested,
-    /// There was no private key to try, for example because it is kept offline.
+    /// The stored file has not been decrypted, for example because the private key is kept offline.
     NotTested,
     /// The proof is from an earlier release.
     NotRecorded,
@@ -76,6 +76,11 @@ impl StoredSnapshot {
     /// Whether the snapshot may take the place of older ones: it is proven, and has not failed to decrypt.
     pub(crate) fn is_dependable(&self) -> bool {
         self.proven_at.is_some() && self.decryption != Some(Decryption::Failed)
+    }
+
+    /// Whether the snapshot is proven, and is either plain or has been decrypted.
+    pub(crate) fn is_known_to_open(&self) -> bool {
+        self.proven_at.is_some() && matches!(self.decryption, None | Some(Decryption::Tested))
     }
 
     /// Returns the disk space that the snapshot needs in order to be restored.

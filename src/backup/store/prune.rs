@@ -15,7 +15,12 @@ use crate::{
         snapshot::{self, StoredSnapshot, marks},
     },
     stack::{Address, Cloud},
-    value::{backup_problem::KeptForever, install::Install, message::Message, quantity::count},
+    value::{
+        backup_problem::{BackupProblem, KeptForever},
+        install::Install,
+        message::Message,
+        quantity::count,
+    },
 };
 
 const UNKNOWN_INSTALL: &str = "an earlier release created the CronJob, so the Job cannot tell which backups are \
@@ -37,45 +42,48 @@ impl Store<'_> {
     }
 
     /// Deletes the install's snapshots and change log segments that `retention` does not keep, now that `newest` is
-    /// stored. Continues after a failure, because a bucket may lock only some objects. Returns the first failure.
+    /// stored. Continues after a failure, because a bucket may lock only some objects. Returns the first failure, or
+    /// else what `status` should know about the remaining snapshots.
     pub async fn prune(
         &self,
         newest: &Location,
-        retention: Retention,
+        retention: &Retention,
         install: &Install,
         mut say: impl FnMut(&str),
-    ) -> Result<(), Message> {
-        let Location::Bucket(newest) = newest else { return Ok(()) };
+    ) -> Result<Option<BackupProblem>, Message> {
+        let Location::Bucket(newest) = newest else { return Ok(None) };
         if retention.keep.is_none() && retention.since.is_none() {
-            return Ok(());
+            return Ok(None);
         }
         if install.id.is_none() {
             return Err(UNKNOWN_INSTALL.into());
         }
         let catalog = self.catalog_for_retention().await.map_err(|error| error.message())?;
-        let snapshots =
-            self.delete_all(&retention.outdated(&catalog, newest.name(), install), &mut say).await;
+        let reasons = retention.reasons(&catalog, newest.name(), install);
+        let is_untested = reasons.iter().any(|reasons| reasons.contains(&Reason::KnownToOpen));
+        let deleted = self.delete_all(&retention.outdated(&catalog, newest.name(), install), &mut say).await;
+        let snapshots = deleted.map(|()| is_untested.then_some(BackupProblem::DecryptionUntested));
         let Some(since) = retention.since else { return snapshots };
         let segments = self.with_log(async |log| Ok(log.prune(since, install).await?)).await;
         if let Ok(segments @ 1..) = segments {
             say(&format!("Deleted {} of the change log", count(segments, "segment")));
         }
-        snapshots.and(segments.map(drop).map_err(|error| error.message()))
+        let problem = snapshots?;
+        segments.map(|_| problem).map_err(|error| error.message())
     }
 
-    /// Applies `retention` although the new snapshot is not stored yet. Returns true if any snapshot had expired.
+    /// Deletes snapshots from a full PVC, although the new snapshot is not stored yet. Returns true if that made any room.
     pub async fn make_room(
         &self,
-        retention: Retention,
+        retention: &Retention,
         install: &Install,
         now: Timestamp,
         say: impl FnMut(&str),
     ) -> bool {
         let Ok(catalog) = self.catalog_for_retention().await else { return false };
-        let expired = retention.outdated_before_upload(&catalog, install, now);
-        // A failure has been logged, and the next upload shows whether there is room.
-        drop(self.delete_all(&expired, say).await);
-        !expired.is_empty()
+        let expendable = retention.to_make_room(&catalog, install, now);
+        // A failure has been logged.
+        !expendable.is_empty() && self.delete_all(&expendable, say).await.is_ok()
     }
 
     /// Returns the catalog, after trying the private keys on its snapshots.

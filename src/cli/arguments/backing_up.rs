@@ -10,7 +10,7 @@ use crate::{
     backup::restore_arg::Data,
     desired::{SHARED, guard::PORT},
     stack::Address,
-    value::{key::Key, point::Point, snapshot_name::Encoding},
+    value::{key::Key, point::Point, retention::Hold, snapshot_name::Encoding},
     world::observed::ancestry::Choice,
 };
 
@@ -176,6 +176,10 @@ pub enum Scheduled {
         /// Verify the change log and keep this many seconds of it
         #[arg(long)]
         continuous: Option<u32>,
+        /// The holds on the backups from before the retention was shortened, as JSON
+        // The full path keeps clap from reading the list as a repeated flag.
+        #[arg(long, default_value = "[]", value_parser = |json: &str| serde_json::from_str::<Vec<Hold>>(json))]
+        holds: std::vec::Vec<Hold>,
     },
     /// Test that a backup pod can use the bucket.
     Test {
@@ -192,6 +196,9 @@ pub enum Scheduled {
         /// Seconds to wait before the first connection. Older images reject this flag
         #[arg(long, default_value_t = 0)]
         delay: u64,
+        /// The CronJob has holds. Older images reject this flag, as they reject the CronJob's
+        #[arg(long)]
+        holds: bool,
     },
     /// Record in the bucket which data the user chose.
     Record {

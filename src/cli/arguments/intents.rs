@@ -184,7 +184,7 @@ impl Intents {
             adopt: self.adopt.iter().cloned().collect(),
             adopt_restored: self.adopt_restored,
             end: self.end,
-            delete: self.delete.iter().chain(self.users_and_roles_to_delete()).cloned().collect(),
+            delete: self.delete.iter().chain(self.deletions_that_allowances_request()).cloned().collect(),
             maintain: self.maintain,
             restore,
             prefix: self.prefix.clone(),
@@ -200,10 +200,11 @@ impl Intents {
         }
     }
 
-    /// Returns the etcd users and roles in `--allow-delete`. For users and roles, the flag both requests and allows the
-    /// deletion.
-    fn users_and_roles_to_delete(&self) -> impl Iterator<Item = &Named> {
-        self.allowed.deletion.allow_delete.iter().filter(|named| named.is_of_etcd())
+    /// Returns the values of `--allow-delete` that both request and allow a deletion: etcd users and roles, and the
+    /// backups that a hold keeps.
+    fn deletions_that_allowances_request(&self) -> impl Iterator<Item = &Named> {
+        let ends_holds = |named: &Named| self.end.is_none() && *named == Safeguard::BackupHistory.allowance();
+        self.allowed.deletion.allow_delete.iter().filter(move |named| named.is_of_etcd() || ends_holds(named))
     }
 
     /// The allowances that were given.

@@ -33,6 +33,7 @@ use crate::{
         member::Id,
         message::{escaped, message},
         point::format_utc_seconds,
+        retention::Policy,
     },
     world::{
         observed::{
@@ -75,9 +76,10 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let now = output.now();
     // Retention only applies to buckets. Local snapshots are never deleted.
     let is_in_bucket = Cloud::of(&place).is_some();
-    let reasons = match retention_of(&loaded.checked.stack, now) {
-        Some(retention) if is_in_bucket && retention.keep.is_some() => {
-            reasons_to_keep(retention, &catalog, cluster::install(&loaded, global).await, now)
+    let reasons = match policy_of(&loaded.checked.stack) {
+        Some(policy) if is_in_bucket && policy.keep.is_some() => {
+            let retention = Retention::of(policy, &cluster::holds(&loaded, global).await, now);
+            reasons_to_keep(&retention, &catalog, cluster::install(&loaded, global).await, now)
         }
         _ => None,
     };
@@ -147,14 +149,14 @@ impl<'a> SnapshotRow<'a> {
 }
 
 /// Returns the retention of the stack's scheduled backups, or `None` if it has no schedule.
-fn retention_of(stack: &Stack, now: Timestamp) -> Option<Retention> {
-    Some(Retention::of(stack.backup.as_ref()?.schedule.as_ref()?.retention(), now))
+fn policy_of(stack: &Stack) -> Option<Policy> {
+    Some(stack.backup.as_ref()?.schedule.as_ref()?.retention())
 }
 
 /// Returns why each snapshot is kept, or `None` if no snapshot has passed a drill. Without an `install`, the reasons are
 /// those of the install that saved the newest proven snapshot.
 fn reasons_to_keep(
-    retention: Retention,
+    retention: &Retention,
     catalog: &Catalog,
     install: Option<Install>,
     now: Timestamp,
@@ -174,6 +176,8 @@ fn describe_reasons(reasons: &[Reason]) -> String {
         Reason::Keep => "among the newest (`keep`)",
         Reason::KeepDaily => "the last of its day (`keep_daily`)",
         Reason::Continuous => "needed by the change log (`continuous`)",
+        Reason::Held => "it was saved under a longer retention",
+        Reason::KnownToOpen => "no newer snapshot has been decrypted",
         Reason::OtherHistory => "it may have writes that the newest proven snapshot lacks",
         Reason::OtherInstall => "another install of this stack saved it",
         Reason::Unmarked => "an earlier release saved it, possibly for another install of this stack",

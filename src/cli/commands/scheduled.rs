@@ -16,7 +16,7 @@ use reporting::Audience;
 use crate::{
     backup::{
         BackupFailure, Members, Reported,
-        bucket::outlast_outages,
+        bucket::{advise_for_pod, outlast_outages},
         in_pod,
         log::retention::Retention,
         read_certificate,
@@ -46,6 +46,7 @@ use crate::{
 /// Parses the container's arguments and runs the command.
 pub fn main() -> ExitCode {
     process::hide_files_from_others();
+    advise_for_pod();
     let global = Global {
         namespace: None,
         context: None,
@@ -110,7 +111,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
     match command {
         Scheduled::Stream(_) => {}
         Scheduled::Relay { bucket, hash } => in_pod::serve_relay(bucket, hash).await.map_err(failed)?,
-        Scheduled::Test { of, bucket, encrypt_to, ask_members, delay: _ } => {
+        Scheduled::Test { of, bucket, encrypt_to, ask_members, .. } => {
             let credentials = if *ask_members { load_credentials(of, output)? } else { None };
             let members =
                 ask_members.then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
@@ -146,7 +147,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
-        Scheduled::Store { of, bucket, storing, keep, keep_daily, no_drill, continuous } => {
+        Scheduled::Store { of, bucket, storing, keep, keep_daily, no_drill, continuous, holds } => {
             let credentials = if *no_drill { None } else { load_credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
@@ -158,8 +159,8 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             }
             let policy =
                 Policy { keep: *keep, keep_daily: *keep_daily, continuous: continuous.map(u64::from) };
-            let retention = Retention::of(policy, clock.now());
-            let stored = in_pod::store(&store, members.as_ref(), &install, retention, clock, say).await;
+            let retention = Retention::of(policy, holds, clock.now());
+            let stored = in_pod::store(&store, members.as_ref(), &install, &retention, clock, say).await;
             // Let the upload's last progress line be logged now. After an error, it would be taken for part of the error.
             tokio::task::yield_now().await;
             // The process that creates a pod reads the error from the end of the log instead.
@@ -181,10 +182,14 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }
             // The backup itself has succeeded, so the Job must not fail.
-            if let Err(why) = store.prune(&stored.location, retention, &install, say).await {
-                let why = why.with_target(&Target::named(&of.namespace, &of.stack));
-                output.say(message!("Not all old backups were deleted: {why}", why));
-                reporting::report_to_status(&BackupProblem::NotPruned(why.text()), output);
+            match store.prune(&stored.location, &retention, &install, say).await {
+                Ok(None) => {}
+                Ok(Some(problem)) => reporting::report_to_status(&problem, output),
+                Err(why) => {
+                    let why = why.with_target(&Target::named(&of.namespace, &of.stack));
+                    output.say(message!("Not all old backups were deleted: {why}", why));
+                    reporting::report_to_status(&BackupProblem::NotPruned(why.text()), output);
+                }
             }
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }

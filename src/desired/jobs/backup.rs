@@ -23,7 +23,7 @@ use super::{
     tool,
 };
 use crate::{
-    desired::Names,
+    desired::{Desired, Names},
     stack::{Backup, BucketPods, ClientTls, Stack},
     value::{
         object::{Object, ObjectKey},
@@ -140,12 +140,15 @@ pub fn choice_recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Opt
 
 /// Builds a pod that tests the backup setup, with the same labels, certificate and credentials as the CronJob's
 /// pods.
-pub fn backup_test_pod(stack: &Stack, names: &Names) -> Option<Object> {
+pub fn backup_test_pod(Desired { stack, names, schedules, .. }: &Desired) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut arguments = connection_arguments(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
     arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
     arguments.extend(tool::encryption_arguments(backup));
+    if schedules.iter().any(|cron_job| install::has_holds(&cron_job.body)) {
+        arguments.push("--holds".to_owned());
+    }
     let mut pod = bucket_pod(stack, snapshot_pod_key(names), backup, "test", arguments)?;
     let spec = &mut pod.body["spec"];
     append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);

@@ -13,7 +13,10 @@ use super::append;
 use crate::{
     desired::Names,
     stack::Stack,
-    value::object::{Object, items},
+    value::{
+        object::{Object, items},
+        retention::Hold,
+    },
 };
 
 /// The install's ID.
@@ -25,9 +28,13 @@ pub const DATA_DIR_VARIABLE: &str = "ESTACK_DATA_FOLDER";
 /// The client Service's name, and the cluster IP that the Service had when the CronJob was applied.
 pub const SERVICE_VARIABLE: &str = "ESTACK_SERVICE";
 pub const SERVICE_IP_VARIABLE: &str = "ESTACK_SERVICE_IP";
+/// The holds on existing backups, as JSON. Kubernetes expands the variable in `HOLDS_ARGUMENT`.
+const HOLDS_VARIABLE: &str = "ESTACK_HOLDS";
+/// This is a flag, so that an older image fails instead of deleting the held backups.
+const HOLDS_ARGUMENT: &str = "--holds=$(ESTACK_HOLDS)";
 
 /// The variables whose values come from live objects.
-const LIVE_VARIABLES: [&str; 2] = [ID_VARIABLE, SERVICE_IP_VARIABLE];
+const LIVE_VARIABLES: [&str; 3] = [ID_VARIABLE, SERVICE_IP_VARIABLE, HOLDS_VARIABLE];
 
 /// Where a CronJob, a Deployment and a pod have their containers.
 const CONTAINER_LISTS: [&str; 3] =
@@ -88,6 +95,44 @@ pub fn service_ip_in(body: &Value) -> Option<&str> {
 pub fn set_service_ip(body: &mut Value, service: Option<&Object>) {
     let ip = service.and_then(|service| service.body["spec"]["clusterIP"].as_str());
     set_variable(body, SERVICE_IP_VARIABLE, ip.filter(|ip| *ip != "None"));
+}
+
+/// Makes a backup CronJob keep held backups. The holds have no value until [`set_holds`] is called.
+pub fn add_holds(cron_job: &mut Value) {
+    remove_holds(cron_job);
+    if let Some(containers) = cron_job.pointer_mut(CONTAINER_LISTS[0]) {
+        append(&mut containers[0]["env"], [json!({ "name": HOLDS_VARIABLE })]);
+        append(&mut containers[0]["args"], [json!(HOLDS_ARGUMENT)]);
+    }
+}
+
+/// Undoes [`add_holds`].
+pub fn remove_holds(cron_job: &mut Value) {
+    let Some(containers) = cron_job.pointer_mut(CONTAINER_LISTS[0]) else { return };
+    for list in ["env", "args"] {
+        if let Some(Value::Array(entries)) = containers[0].get_mut(list) {
+            entries.retain(|entry| *entry != HOLDS_ARGUMENT && entry["name"] != HOLDS_VARIABLE);
+        }
+    }
+}
+
+/// Sets or clears the value of the holds. Does nothing unless [`add_holds`] was called.
+pub fn set_holds(body: &mut Value, holds: Option<&[Hold]>) {
+    set_variable(body, HOLDS_VARIABLE, holds.map(|holds| json!(holds).to_string()).as_deref());
+}
+
+/// Returns true if the object keeps held backups.
+pub fn has_holds(body: &Value) -> bool {
+    variable_pointer(body, HOLDS_VARIABLE).is_some()
+}
+
+/// Returns the holds of a backup CronJob, or `None` if their value cannot be read.
+pub fn holds_in(body: &Value) -> Option<Vec<Hold>> {
+    if has_holds(body) {
+        serde_json::from_str(variable_in(body, HOLDS_VARIABLE)?).ok()
+    } else {
+        Some(Vec::new())
+    }
 }
 
 /// Returns the JSON pointer of a variable, or `None` if the object's first container does not have it.

@@ -7,9 +7,7 @@ use crate::{
     clients::kubernetes,
     desired::Desired,
     engine::{
-        execute::{
-            Failure, LiveWorld, Options, StopSignal, World as _, execute, finished, forget_settings_before,
-        },
+        execute::{Failure, LiveWorld, Options, StopSignal, World as _, execute, finished},
         handle::{Handle, LockWait, PendingApply, Ready},
         identity::is_dead,
         observe::{Planned, observe_adjusted},
@@ -20,7 +18,7 @@ use crate::{
         after_restore::{client_restart_warning, only_sets_users},
         backup_choice::steps_until_restored_data_is_served,
         backup_test::{self, Verdict},
-        settings_before,
+        helm,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
     value::message::{Message, message},
@@ -160,7 +158,6 @@ impl<'a> Locked<'a> {
             self.finish_and_verify(planned, report, &options, stop, events).await
         };
         self.test_backup_if_due(planned, &mut report, stop, events).await;
-        self.record_success(planned, &mut report).await;
         self.blame_lost_lock(plan, &mut report).await;
         let total_steps = self.steps_before() + plan.steps.len();
         Box::pin(old_source::check_source_stays_stopped(
@@ -243,24 +240,6 @@ impl<'a> Locked<'a> {
         report
     }
 
-    /// If an `apply` has changed settings that safeguards compare and has left no work, records that those settings are
-    /// in force. Marks the run as stopped if that fails.
-    async fn record_success(&self, planned: &Planned, report: &mut Report) {
-        let last_run = planned.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-        let has_new_settings =
-            last_run.is_some_and(|last| settings_before(last, &self.options.stack).is_some());
-        let has_succeeded = report.outcome == Outcome::Completed && report.left.is_empty();
-        if has_new_settings
-            && has_succeeded
-            && planned.plan.resolved_intent.end.is_none()
-            && let Err(failure) = forget_settings_before(&self.world).await
-        {
-            let title = "record that the run has succeeded".to_owned();
-            let reason = failure.message();
-            report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details: Vec::new() };
-        }
-    }
-
     /// If the run has stopped and its lock is lost, reports only the lost lock. A rollback or a final check may have
     /// failed because of another run's changes. `destroy` and `release` delete the lock themselves.
     async fn blame_lost_lock(&self, plan: &Plan, report: &mut Report) {
@@ -308,10 +287,12 @@ impl<'a> Locked<'a> {
             events(note("testing the backup, for up to 6 minutes"));
         }
         let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
-        let must_pass =
-            backup_test::must_pass(&planned.desired, &planned.observed.live, &planned.plan.resolved_intent);
+        let live = &planned.observed.live;
+        let file = self.approved.file;
+        let must_pass = backup_test::must_pass(&planned.desired, live, &planned.plan.resolved_intent)
+            || helm::has_upgrade_failed_backup_test(&file.file, &file.text, live, self.world.now());
         let warning = |text| Event::Warning { code: "apply::backup_test".to_owned(), text };
-        match Box::pin(self.world.test_backup(stop, say_waiting)).await {
+        match Box::pin(self.world.test_backup(must_pass, stop, say_waiting)).await {
             Verdict::Failed(text) if must_pass => {
                 events(warning(text));
                 report.outcome = Outcome::Stopped {

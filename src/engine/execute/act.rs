@@ -265,6 +265,8 @@ impl<W: World> Run<'_, W> {
                 install::set_id(&mut body.body, journal.as_ref().and_then(Object::uid));
                 let service = run.read_live_object(&run.names.client_service()).await?;
                 install::set_service_ip(&mut body.body, service.as_ref());
+                let holds = run.journal.backups.as_ref().map(|backups| backups.holds.as_slice());
+                install::set_holds(&mut body.body, holds);
             }
             run.require_safe_replica_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);

@@ -13,8 +13,8 @@ use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, unt
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR},
     plan::{
-        Etcd, Expects, Placeholder, Plan, action_hashes, fields_set_by_others, removed,
-        rollback::RollbackPlan, settings_after_success, settings_before,
+        Etcd, Expects, Placeholder, Plan, action_hashes, fields_set_by_others, helm, removed,
+        rollback::RollbackPlan,
     },
     value::{
         field::{self, Path},
@@ -88,9 +88,12 @@ impl<W: World> Run<'_, W> {
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
-            settings_before: self.journal.run.as_ref().and_then(|last| settings_before(last, stack)),
             unknown: UnknownFields::new(),
         };
+        self.journal.helm_upgrade = helm::rollback::last_upgrade(&self.journal, &run);
+        if let Some(backups) = &plan.backups {
+            self.journal.backups = Some(backups.record_at(run.started_at));
+        }
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
@@ -131,7 +134,6 @@ impl<W: World> Run<'_, W> {
             audit: Some(Audit { kubernetes_user, commit: None, changed }),
             steps: StepCount { all: 1, done: 1 },
             stack: plan.stack.clone(),
-            settings_before: before.run.as_ref().and_then(|run| run.settings_before.clone()),
             ..journal::RunRecord::started(plan.record.failure.as_ref().map_or(now, |failure| failure.at))
         };
         set_current_run(&mut self.journal, run);
@@ -299,22 +301,6 @@ pub async fn finished<W: World>(world: &W, kept_accounts: Option<BTreeSet<Accoun
     journal.accounts.kept = kept_accounts;
     if let Some(run) = &mut journal.run {
         run.finished_at.get_or_insert(world.now());
-    }
-    world.write_journal(&journal).await
-}
-
-/// Records that the current run has succeeded, so that later plans are compared with the settings in its stack file.
-/// This comes after the run has finished, because the check for remaining work can still fail.
-///
-/// # Errors
-///
-/// Fails without writing if the lock has been lost.
-pub async fn forget_settings_before<W: World>(world: &W) -> Result<(), Failure> {
-    world.hold_lock().await?;
-    let mut journal = world.journal().await?;
-    let settings = settings_after_success(&journal);
-    if let Some(run) = &mut journal.run {
-        run.settings_before = settings;
     }
     world.write_journal(&journal).await
 }

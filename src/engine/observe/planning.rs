@@ -13,6 +13,7 @@ use crate::{
         new_defaults::{self, Choice},
         peers_are_as_mounted, plan, predict,
         reads::{self, Read, Reads},
+        without_ended_holds,
     },
     stack::Stack,
     world::observed::Observed,
@@ -193,7 +194,7 @@ impl StackFile {
             Gathered { desired, observed, draft, defaults_warning: None }
         };
         let stack = &self.checked.stack;
-        let kept = predicted(adjust_to_live(&desired(stack), &recorded.live));
+        let kept = predicted(without_ended_holds(adjust_to_live(&desired(stack), &recorded.live), intent));
         let gathered = match kept.desired_with_new_defaults(stack, intent) {
             Some(desired) => kept.or_renewed(predicted(desired)),
             None => kept,

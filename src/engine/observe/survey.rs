@@ -39,6 +39,7 @@ use crate::{
         Draft, Intent, Restore, adjust_to_live, adoptions, draft, objects_to_dry_run,
         reads::{self, Milestone, Read, Reads},
         recovering_pod, snapshot_objects_to_dry_run, to_compare, with_reconciled_journal,
+        without_ended_holds,
     },
     value::{
         metrics::MemberMetrics,
@@ -142,7 +143,7 @@ impl<'a> Survey<'a> {
                 &mut observed,
             )
             .await?;
-            let desired = (self.adjust_to_live)(wanted, &observed.live);
+            let desired = without_ended_holds((self.adjust_to_live)(wanted, &observed.live), intent);
             self.read(select_reads(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };

@@ -189,6 +189,7 @@ fn action_hash(action: &Action) -> String {
         remove_key_and_empty_parent(body, "/spec", "minAvailable");
         install::set_id(body, None);
         install::set_service_ip(body, None);
+        install::set_holds(body, None);
     }
     let hash = sha256(&value);
     match action {

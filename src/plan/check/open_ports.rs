@@ -10,10 +10,7 @@ use crate::{
     desired::{Desired, accepted_clients},
     plan::{
         Action, Draft,
-        model::{
-            facts::live_port,
-            safeguards::{GivenUp, last_applied_settings},
-        },
+        model::{facts::live_port, safeguards::GivenUp},
     },
     value::{certificate::Shows, safeguard::Safeguard},
     world::{observed::Live, rules::policies::admits_everyone},
@@ -34,16 +31,12 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let Some(step) = plan.steps.iter().position(|step| step.actions.iter().any(changes_policy)) else {
         return;
     };
-    let applied = last_applied_settings(live);
     let mut opened = Vec::new();
     for (name, port) in unprotected_ports(desired) {
         let old_port = live_port(desired, live, name).and_then(|old| old.try_into().ok()).unwrap_or(port);
         let will_be_open =
             desired.network_policy.as_ref().is_none_or(|wanted| admits_everyone(&wanted.body, port, name));
-        // If only a failed run has restricted the port, reverting that run needs no consent.
-        let was_restricted =
-            applied.as_ref().is_none_or(|applied| applied.restricted_ports.iter().any(|port| port == name));
-        if will_be_open && was_restricted && !admits_everyone(&policy.body, old_port, name) {
+        if will_be_open && !admits_everyone(&policy.body, old_port, name) {
             opened.push(format!("the {name} port"));
         }
     }

@@ -8,7 +8,10 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{Desired, Names, parse_applied_stack},
-    plan::{Command, Draft},
+    plan::{
+        Command, Draft,
+        model::backups::{backups_in_force, hash_of_table},
+    },
     value::{
         message::{Message, message},
         object::{Kind, Object, items},
@@ -45,8 +48,10 @@ pub enum Verdict {
     Failed(Message),
 }
 
-/// Returns true if a failed test also fails the run, because nobody would see the scheduled backups fail. A restore
-/// succeeds regardless, since a recovery may only have permission to read the bucket.
+/// Returns true if a failed test also fails the run, because nobody would see the scheduled backups fail.
+///
+/// Only the run that changes `[backup]` to new settings fails. Otherwise, a failing bucket would block every change to
+/// the stack, including the revert. A restore succeeds too, since a recovery may only have permission to read the bucket.
 ///
 /// A key that is known to be wrong always fails the test. It does not fail the run, because the plans that rely on the
 /// key need consent, and all others must go ahead.
@@ -54,7 +59,9 @@ pub fn must_pass(desired: &Desired, live: &Live, resolved_intent: &ResolvedInten
     let Some(backup) = &desired.stack.backup else { return false };
     let keys = live.backup_keys.found();
     let has_wrong_key = keys.is_some_and(|keys| keys.contradicts(&backup.encrypt_to));
+    let before = backups_in_force(desired, live);
     backup.schedule.is_some()
+        && ![before.table, before.earlier_table].contains(&hash_of_table(&desired.stack))
         && !has_wrong_key
         && resolved_intent.restore.is_none()
         && resolved_intent.key_restore.is_none()
@@ -97,7 +104,7 @@ pub fn describe_unready_streamer(names: &Names) -> Message {
 ///
 /// The journal stores the reason only as text, which is foreign. If it starts with our own advice about the
 /// streamer, we show our own copy of that advice, whose command can be pointed at the reader's cluster.
-pub fn describe(names: &Names, FailedTest { at, why }: &FailedTest) -> Message {
+pub fn describe(names: &Names, FailedTest { at, why, .. }: &FailedTest) -> Message {
     let advice = describe_unready_streamer(names);
     let why = match why.strip_prefix(&advice.text()) {
         Some(rest) => message!("{advice}{rest}", advice, rest),
@@ -174,6 +181,7 @@ mod tests {
     use super::*;
     use crate::{
         desired::{backup_test_pod, desired},
+        plan::PlannedBackups,
         value::object::Object,
         world::observed::{
             Journal, Lookup,
@@ -192,7 +200,7 @@ mod tests {
     #[test]
     fn hint_for_a_refused_bucket_connection_names_the_egress_policy_and_port() {
         let desired = with_backup("endpoint = 'https://minio.invalid/'");
-        let pod = backup_test_pod(&desired.stack, &desired.names).unwrap();
+        let pod = backup_test_pod(&desired).unwrap();
         let hint = |direction: &str, error: Option<&str>| {
             let spec = json!({ "podSelector": {}, "policyTypes": [direction] });
             egress_hint(&desired, &pod, &[json!({ "metadata": { "name": "deny" }, "spec": spec })], error)
@@ -222,13 +230,36 @@ mod tests {
     }
 
     #[test]
+    fn failed_test_only_fails_the_run_that_brings_new_settings() {
+        let mut live = Live::default();
+        let mut fails_run = |keys: &str, has_failed: bool| {
+            let desired = with_backup(keys);
+            let must_pass = must_pass(&desired, &live, &ResolvedIntent::default());
+            let backups = Some(PlannedBackups::after_applying(&desired, &live).record);
+            let failed_backup_test = has_failed.then(|| FailedTest {
+                at: Timestamp::UNIX_EPOCH,
+                why: String::new(),
+                has_failed_run: true,
+            });
+            live.journal = Lookup::Found(Journal { backups, failed_backup_test, ..Journal::default() });
+            must_pass
+        };
+        assert!(fails_run("", false));
+        assert!(fails_run("compress = true", true));
+        assert!(!fails_run("compress = true", true), "the settings are unchanged");
+        assert!(fails_run("keep_daily = 2", true));
+        assert!(!fails_run("", true), "this is a revert");
+    }
+
+    #[test]
     fn ready_streamer_resolves_a_failed_test_unless_the_image_is_too_old() {
         let desired = with_backup("");
         let key = desired.names.streamer(Kind::Deployment);
         let conditions = json!([{ "lastUpdateTime": "2027-01-01T00:00:00Z" }]);
         let body = json!({ "status": { "readyReplicas": 1, "conditions": conditions } });
         let persists = |why: &str| {
-            let failed_backup_test = Some(FailedTest { at: Timestamp::UNIX_EPOCH, why: why.to_owned() });
+            let failed_backup_test =
+                Some(FailedTest { at: Timestamp::UNIX_EPOCH, why: why.to_owned(), has_failed_run: false });
             let live = Live {
                 objects: [(key.clone(), Lookup::Found(Object { key: key.clone(), body: body.clone() }))]
                     .into(),

@@ -6,10 +6,7 @@ use crate::{
     plan::{
         Cost, Draft, Intent, Step, Warning, WarningCode,
         data::backup_test,
-        model::{
-            context::PlanContext,
-            safeguards::{GivenUp, last_applied_settings},
-        },
+        model::{backups::backups_in_force, context::PlanContext, safeguards::GivenUp},
     },
     value::{message::message, recipient::VARIABLE, safeguard::Safeguard},
     world::observed::{Fetched, Live},
@@ -17,23 +14,22 @@ use crate::{
 
 const OLDER_BACKUPS: &str = "Older backups are not changed, so keep the private keys that decrypt them";
 
-/// Gives up [`Safeguard::BackupEncryption`] if the stack file has lost `backup.encrypt_to`, but still has `[backup]`.
+/// Gives up [`Safeguard::BackupEncryption`] if backups are encrypted now, and the stack file has no `backup.encrypt_to`.
 ///
 /// The guard's repairs are exempt, because they only follow a file that a user has applied. So is a `destroy` or
-/// `release` that saves no snapshot.
+/// `release` that saves no snapshot to the bucket.
 pub fn check_removal(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
-    let is_unencrypted = desired.stack.backup.is_some() && !desired.stack.encrypts_backups();
-    let makes_backups = plan.resolved_intent.end.is_none() || plan.steps.iter().any(Step::saves_snapshot);
-    if !is_unencrypted || !makes_backups || intent.scope.is_some() {
+    let saves_to_bucket = desired.stack.backup.is_some() && plan.steps.iter().any(Step::saves_snapshot);
+    let is_exempt = intent.scope.is_some() || plan.resolved_intent.end.is_some() && !saves_to_bucket;
+    if is_exempt || desired.stack.encrypts_backups() || backups_in_force(desired, live).encrypt_to.is_empty()
+    {
         return;
     }
-    let needs_consent = last_applied_settings(live).is_some_and(|settings| !settings.encrypt_to.is_empty());
-    let last_run_encrypts = public_keys_of_last_run(live).is_some_and(|keys| !keys.is_empty());
-    // Without a schedule, no object has the keys. But a run records the file, which later plans are compared with.
-    if plan.is_empty() && plan.is_applicable() && needs_consent && last_run_encrypts {
+    // Without a schedule, no object has the keys, but the journal does.
+    if plan.is_empty() && plan.is_applicable() {
         plan.steps.push(Step::new("record that new backups are not encrypted", Vec::new()));
     }
-    if plan.is_empty() || !(needs_consent || last_run_encrypts) {
+    if plan.is_empty() {
         return;
     }
     let first_step = (!plan.steps.is_empty()).then_some(0);
@@ -42,7 +38,7 @@ pub fn check_removal(plan: &mut Draft, desired: &Desired, live: &Live, intent: &
     plan.give_up(GivenUp {
         safeguard: Safeguard::BackupEncryption,
         step: snapshot.into_iter().chain(cron_job).min().or(first_step),
-        needs_consent,
+        needs_consent: true,
         message: message!(
             "new backups will NOT be encrypted, because `backup.encrypt_to` is removed. {OLDER_BACKUPS}",
             OLDER_BACKUPS,
@@ -63,7 +59,8 @@ pub fn check_private_keys(plan: &mut Draft, desired: &Desired, live: &Live, inte
     let message = match &live.backup_keys {
         Fetched::Found(keys) if keys.contradicts(&backup.encrypt_to) => format!(
             "no private key in {VARIABLE} of Secret `{secret}` matches `backup.encrypt_to`, so those keys \
-             cannot decrypt new backups. Correct `backup.encrypt_to`, or add its private key to the Secret"
+             cannot decrypt new backups. Correct `backup.encrypt_to`, or add its private key to the Secret. To keep \
+             the private key offline, remove {VARIABLE} from the Secret: backups fail while it only has other keys"
         ),
         Fetched::Failed(why) => format!(
             "the private keys in Secret `{secret}` may not match `backup.encrypt_to`. The Secret cannot be \
@@ -99,7 +96,7 @@ fn step_that_relies_on_keys(plan: &Draft, desired: &Desired, live: &Live, intent
         return None;
     }
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
-    let is_unchanged = last_applied_settings(live).is_some_and(|settings| settings.encrypt_to == *wanted);
+    let is_unchanged = backups_in_force(desired, live).encrypt_to == *wanted;
     if !is_unchanged && plan.resolved_intent.end.is_none() {
         // Without a schedule, no object has the keys, and the whole run uses them.
         return Some(plan.step_that_applies(&desired.names.backup()).unwrap_or(0));

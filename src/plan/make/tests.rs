@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        CheckKind, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
-        adjust_to_live, has_settings_of, helm, plan, predict, reads, removed,
+        CheckKind, CheckOutcome, Cost, Draft, Ending, Intent, Plan, PlanInputs, Step, WarningCode,
+        action_hashes, adjust_to_live, has_settings_of, helm, plan, predict, reads, removed,
     },
     quickstart,
     value::canonical::sha256,
@@ -92,7 +92,7 @@ impl Scene {
 fn keeping(keep: u8) -> String {
     format!(
         "[backup]\nbucket = 's3://b'\nimage = 'tool:1'\nsecret = 'keys'\nschedule = '@daily'\nkeep = {keep}\n\
-         encrypt_to = ['age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p']\n"
+         encrypt_to = ['age12rygkjpq83pe48zmu82k9vx89hyws50dctlkx0dzffsygvs9dqtsd5ng3g']\n"
     )
 }
 
@@ -112,12 +112,12 @@ fn edited(before: &str, after: &str) -> Scene {
 }
 
 #[test]
-fn snapshots_and_private_keys_are_only_read_if_consent_or_the_backup_test_depends_on_them() {
+fn edit_of_the_backup_reads_the_private_keys_but_never_lists_the_snapshots() {
     let reads =
         |scene: &Scene| [reads::Read::Snapshots, reads::Read::BackupKeys].map(|read| scene.needs(read));
     assert_eq!(reads(&edited(&keeping(28), &keeping(28))), [false, false]);
     assert_eq!(reads(&edited(&keeping(28), &keeping(29))), [false, true]);
-    assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [true, true]);
+    assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [false, true]);
     let unencrypted = keeping(28).replace("encrypt_to", "#");
     assert_eq!(reads(&edited(&unencrypted, &keeping(28))), [false, true]);
 }
@@ -141,24 +141,43 @@ fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
 }
 
 #[test]
-fn helm_token_for_a_shorter_history_says_so_and_works_only_once() {
-    let mut scene = edited(&keeping(28), &keeping(2));
+fn helm_token_for_ending_the_backups_says_so_and_works_only_once() {
+    let mut scene = edited(&keeping(28), "");
     let allow = |scene: &Scene| {
         helm::required_helm_allowances(&scene.desired.stack, &scene.plan(), &scene.observed.live).unwrap()
     };
     let first = allow(&scene);
-    assert_eq!(first.delete, ["Safeguard/backup-history"]);
+    assert_eq!(first.delete, ["Safeguard/backup-encryption", "Safeguard/backups"]);
     let message = helm::how_to_allow(&first, "");
-    assert!(
-        message.contains("lets scheduled backups delete older backups") && !message.contains("Safeguard"),
-        "{message}"
-    );
+    assert!(message.contains("ends automatic backups") && !message.contains("Safeguard"), "{message}");
 
-    // `keep` was lowered and raised again.
+    // The backups were ended and brought back.
     let cron_job = scene.observed.live.objects.get_mut(&scene.desired.names.backup());
     let Some(Lookup::Found(cron_job)) = cron_job else { panic!("the stack has a CronJob") };
     cron_job.body["metadata"]["generation"] = json!(3);
     assert_ne!(allow(&scene).once, first.once);
+}
+
+#[test]
+fn helm_token_also_approves_a_plan_that_needs_fewer_safeguards_but_not_more() {
+    let mut scene = edited(&keeping(28).replace("encrypt_to", "#"), &keeping(28));
+    scene.observed.live.backup_keys = Fetched::Failed("forbidden".to_owned());
+    let mut more = scene.plan().into_draft();
+    more.steps[0].costs.push(Cost::Downtime { member: "quickstart-0".to_owned() });
+    let mut fewer = more.clone();
+    for step in &mut fewer.steps {
+        step.costs.retain(|cost| matches!(cost, Cost::Downtime { .. }));
+    }
+    let stack = &scene.desired.stack;
+    let live = &scene.observed.live;
+    let approves = |printed: &Draft, run: &Draft| {
+        let token = helm::required_helm_allowances(stack, printed, live).unwrap().once;
+        helm::allowances_granted_by_token(&token, stack, run, live).map(|allow| allow.delete.len())
+    };
+    assert_eq!(
+        [approves(&more, &more), approves(&more, &fewer), approves(&fewer, &more)],
+        [Some(1), Some(0), None]
+    );
 }
 
 #[test]

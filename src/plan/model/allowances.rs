@@ -48,8 +48,8 @@ impl Allowances {
 
     /// Returns the PVCs and other objects that the user named but the plan does not delete.
     ///
-    /// Safeguards are never returned. A plan that could not read the store asks for one, and the command that it
-    /// prints must still work where the store can be read.
+    /// Safeguards are never returned. A plan that could not read a Secret asks for one, and the command that it
+    /// prints must still work where the Secret can be read.
     pub fn named_but_not_deleted(&self, plan: &Draft) -> (Vec<String>, Vec<Named>) {
         let needed = BTreeSet::from_iter(plan.grants().0.iter().map(Grant::flag));
         let mut pvcs = Vec::new();

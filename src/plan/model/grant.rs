@@ -100,6 +100,7 @@ impl Grant {
                 Safeguard::BackupEncryption
                 | Safeguard::BackupHistory
                 | Safeguard::BackupKeyCheck
+                | Safeguard::Backups
                 | Safeguard::NetworkPolicy,
             ) => Binding::Settings,
             Grant::Downtime(member) => Binding::Pod(member),

@@ -7,6 +7,7 @@ use crate::{
     value::{
         key_restore::KeyRestore,
         object::{Kind, Named},
+        safeguard::Safeguard,
         shell::quoted,
     },
     world::observed::{ResolvedIntent, journal::RestoreSource},
@@ -233,9 +234,9 @@ impl Intent {
     pub(crate) fn flags(&self) -> Vec<String> {
         let Intent { delete, skip_snapshot, stop_first, abandon, verify, .. } = self;
         let mut flags = self.operation_flags();
-        // etcd users and roles need no `--delete`. The plan asks for `--allow-delete` instead.
-        let delete: Vec<String> =
-            delete.iter().filter(|named| !named.is_of_etcd()).map(ToString::to_string).collect();
+        // etcd users and roles, and held backups, need no `--delete`. The plan asks for `--allow-delete` instead.
+        let objects = delete.iter().filter(|named| !named.is_of_etcd() && Safeguard::named(named).is_none());
+        let delete: Vec<String> = objects.map(ToString::to_string).collect();
         flags.extend((!delete.is_empty()).then(|| format!("--delete {}", quoted(&delete.join(",")))));
         let flag = |name: &str, given: bool| given.then(|| name.to_owned());
         flags.extend(flag("--skip-snapshot", *skip_snapshot));

@@ -121,8 +121,11 @@ warning_codes! {
         // Needs `--allow-delete` if the plan changes `encrypt_to` or deletes data. Scheduled backups fail.
         BackupKeyMismatch: Prevented,
         /// Retention deletes backups that it would have kept without this plan.
-        // Needs `--allow-delete` if an existing snapshot is affected.
+        // Only `--allow-delete` requests this.
         BackupsDeleted: Prevented,
+        /// Scheduled or continuous backups end.
+        // Needs `--allow-delete`.
+        BackupsEnded: Prevented,
         // See `NewerBackupLeftOut`.
         ChangeLogHasNewerWrites: Prevented,
         /// The members already serve data that lacks writes, and nobody has approved that.
@@ -195,7 +198,7 @@ warning_codes! {
         AuthFoundDisabled: ExistingFault,
         /// Clients that log in with a password hang until they are restarted.
         AuthTokensInvalid: FailsVisibly,
-        // Needs `--allow-delete`, unless the plan reverts a failed run.
+        // Needs `--allow-delete`.
         BackupEncryptionDisabled: Prevented,
         BackupPvcMissing: ExistingFault,
         BackupPvcUnmountable: OnlyInStatus,
@@ -441,6 +444,8 @@ warning_codes! {
         EmptyClusterAfterDestroy: Informs,
         FinalSnapshotSaved: Informs,
         GeneratedPasswordKept: Informs,
+        /// A shorter retention does not apply to the existing backups.
+        HoldOnBackups: Informs,
         /// Which empty volumes the guard repairs.
         GuardEmptyVolumeLimit: Informs,
         HelmGlobalIgnored: Informs,

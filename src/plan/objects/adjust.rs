@@ -4,7 +4,7 @@ use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::{limit_ranges, plaintext_stage, quantities, size::with_live_size, versions};
+use super::{holds, limit_ranges, plaintext_stage, quantities, size::with_live_size, versions};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
     plan::{
@@ -27,6 +27,7 @@ use crate::{
 /// - Clients that were removed from the stack file are on a revocation list.
 /// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
 /// - The pods that store backups get the install's ID, and the backup CronJob gets the client Service's cluster IP.
+/// - The backup CronJob keeps the backups that were saved under a longer retention.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
@@ -88,6 +89,7 @@ fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> 
 
 fn with_live_fields(mut adjusted: Desired, live: &Live) -> Desired {
     revocation::add_list(&mut adjusted, live);
+    holds::add_holds(&mut adjusted, live);
     adjusted.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
     for rule in &mut adjusted.monitoring {
         let date = desired::expiry::covered_secrets(rule)

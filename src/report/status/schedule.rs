@@ -17,6 +17,7 @@ use crate::{
         command::Command,
         message::{Message, message},
         object::{Object, items},
+        recipient::VARIABLE,
     },
     world::{
         observed::{Jobs, Live},
@@ -48,7 +49,12 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jo
     disk_waits::add(status, jobs, now);
     let problem = live.backup_problem.as_ref();
     let backup = live.object(&names.backup());
-    status.attention.extend(problem.and_then(|problem| describe_backup_problem(problem, stack, backup)));
+    let description = problem.and_then(|problem| describe_backup_problem(problem, stack, backup));
+    if problem == Some(&BackupProblem::DecryptionUntested) {
+        status.add_notes(description);
+    } else {
+        status.attention.extend(description);
+    }
     for (task, key) in [(BACKUP, names.backup()), (DEFRAGMENTATION, names.defragment())] {
         let Some(cron_job) = live.object(&key) else { continue };
         let runs = Runs { task, cron_job, jobs, now };
@@ -247,6 +253,12 @@ fn describe_backup_problem(
         BackupProblem::NotPruned(why) => Some(message!(
             "the last scheduled backup was stored, but could not delete expired backups: {why}",
             why
+        )),
+        BackupProblem::DecryptionUntested => Some(message!(
+            "the last scheduled backup kept an expired snapshot, because no newer one has been decrypted. \
+             Set {VARIABLE} to the private key, and run {drill}",
+            VARIABLE,
+            drill = Command::tool("drill"),
         )),
         BackupProblem::Unadopted { service_ip } => {
             // The value is redacted for as long as the backup tool owns it.

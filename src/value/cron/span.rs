@@ -1,7 +1,6 @@
-//! Measures how long a schedule takes for a number of runs.
+//! Measures how long a schedule can take for a number of runs.
 //!
-//! For example, `0 3 * * 1-5` runs on weekdays. Three further runs take 3 days from a Monday but 5 days from a Friday,
-//! and 4.2 days on average.
+//! For example, `0 3 * * 1-5` runs on weekdays. Three further runs take 3 days from a Monday, but 5 days from a Friday.
 
 use jiff::civil::{Date, date};
 
@@ -12,51 +11,28 @@ const CYCLE_START: Date = date(2001, 1, 1);
 const DAYS_IN_CYCLE: u64 = 28 * 365 + 7;
 const SECONDS_PER_DAY: u64 = 86_400;
 
-/// The time from one run until a number of further runs have happened, in seconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Span {
-    shortest: u128,
-    average: u128,
+/// Returns the longest time from one run until `runs` further runs have happened, in seconds. Returns `None` if the
+/// schedule is invalid.
+pub fn longest_span(schedule: &str, runs: u32) -> Option<u64> {
+    match parse(schedule).ok()? {
+        Schedule::Every(seconds) => Some(seconds.saturating_mul(runs.into())),
+        Schedule::At(fields) => longest_span_of_fields(&fields, runs.into()),
+    }
 }
 
-impl Span {
-    /// Returns the span of `runs` runs, or `None` if the schedule is invalid.
-    pub fn of(schedule: &str, runs: u32) -> Option<Span> {
-        match parse(schedule).ok()? {
-            Schedule::Every(seconds) => {
-                let total = u128::from(seconds) * u128::from(runs);
-                Some(Span { shortest: total, average: total })
-            }
-            Schedule::At(fields) => Span::of_fields(&fields, runs.into()),
-        }
-    }
-
-    /// Whether the runs take less time than `other`, either on average or where they are closest together.
-    pub fn is_shorter_than(self, other: Span) -> bool {
-        self.shortest < other.shortest || self.average < other.average
-    }
-
-    fn of_fields(fields: &Fields, runs: u64) -> Option<Span> {
-        let days = days_with_runs(fields);
-        let minutes_of =
-            |hour: u64| fields.minutes.values.iter().map(move |minute| hour * 3600 + minute * 60);
-        let times: Vec<u64> = fields.hours.values.iter().copied().flat_map(minutes_of).collect();
-        let per_day = times.len() as u64;
-        // From each time of day, the last run is either `runs / per_day` days with runs later, or one more.
-        let whole_days = runs / per_day;
-        let fewest_days =
-            [fewest_days_between(&days, whole_days)?, fewest_days_between(&days, whole_days + 1)?];
-        let from_each_time = (0..).zip(&times).map(|(index, start)| {
-            let last = index + runs % per_day;
-            fewest_days[(last / per_day) as usize] * SECONDS_PER_DAY + times[(last % per_day) as usize]
-                - start
-        });
-        let runs_per_cycle = u128::from(per_day) * days.len() as u128;
-        Some(Span {
-            shortest: from_each_time.min()?.into(),
-            average: u128::from(DAYS_IN_CYCLE * SECONDS_PER_DAY) * u128::from(runs) / runs_per_cycle,
-        })
-    }
+fn longest_span_of_fields(fields: &Fields, runs: u64) -> Option<u64> {
+    let days = days_with_runs(fields);
+    let minutes_of = |hour: u64| fields.minutes.values.iter().map(move |minute| hour * 3600 + minute * 60);
+    let times: Vec<u64> = fields.hours.values.iter().copied().flat_map(minutes_of).collect();
+    let per_day = times.len() as u64;
+    // From each time of day, the last run is either `runs / per_day` days with runs later, or one more.
+    let whole_days = runs / per_day;
+    let most_days = [most_days_between(&days, whole_days)?, most_days_between(&days, whole_days + 1)?];
+    let from_each_time = (0..).zip(&times).map(|(index, start)| {
+        let last = index + runs % per_day;
+        most_days[(last / per_day) as usize] * SECONDS_PER_DAY + times[(last % per_day) as usize] - start
+    });
+    from_each_time.max()
 }
 
 /// Returns the days on which the schedule runs, counted from the start of the cycle.
@@ -71,12 +47,12 @@ fn days_with_runs(fields: &Fields) -> Vec<u64> {
     (0..DAYS_IN_CYCLE).zip(dates).filter(|(_, date)| runs_on(date)).map(|(number, _)| number).collect()
 }
 
-/// Returns the fewest calendar days between an entry of `days` and the entry that comes `later` places after it,
+/// Returns the most calendar days between an entry of `days` and the entry that comes `later` places after it,
 /// continuing into the following cycles. Returns `None` if `days` is empty.
-fn fewest_days_between(days: &[u64], later: u64) -> Option<u64> {
+fn most_days_between(days: &[u64], later: u64) -> Option<u64> {
     let count = days.len() as u64;
     let day_at = |index: u64| index / count * DAYS_IN_CYCLE + days[(index % count) as usize];
-    (0..count).map(|index| day_at(index + later) - day_at(index)).min()
+    (0..count).map(|index| day_at(index + later) - day_at(index)).max()
 }
 
 #[cfg(test)]
@@ -84,20 +60,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn span_has_the_shortest_and_the_average_time_of_the_runs() {
-        for (schedule, runs, shortest_minutes, average_minutes) in [
-            ("* * * * *", 3, 3, 3),
-            ("@hourly", 50, 50 * 60, 50 * 60),
-            ("@every 1.5h", 2, 180, 180),
-            ("0 3 * * 1-5", 3, 3 * 1440, 6048),
-            ("0 0,23 * * *", 1, 60, 720),
-            ("0 0,23 * * *", 2, 1440, 1440),
-            ("@weekly", 2000, 2000 * 7 * 1440, 2000 * 7 * 1440),
-            ("0 0 29 2 *", 1, 1461 * 1440, 1461 * 1440),
+    fn span_is_the_longest_time_that_the_runs_can_take() {
+        for (schedule, runs, minutes) in [
+            ("* * * * *", 3, 3),
+            ("@hourly", 50, 50 * 60),
+            ("@every 1.5h", 2, 180),
+            ("0 3 * * 1-5", 3, 5 * 1440),
+            ("0 0,23 * * *", 1, 23 * 60),
+            ("0 0,23 * * *", 2, 1440),
+            ("@weekly", 2000, 2000 * 7 * 1440),
+            ("0 0 29 2 *", 1, 1461 * 1440),
         ] {
-            let expected = Span { shortest: shortest_minutes * 60, average: average_minutes * 60 };
-            assert_eq!(Span::of(schedule, runs), Some(expected), "{schedule}");
+            assert_eq!(longest_span(schedule, runs), Some(minutes * 60), "{schedule}");
         }
-        assert_eq!(Span::of("0 0 30 2 *", 1), None);
+        assert_eq!(longest_span("0 0 30 2 *", 1), None);
     }
 }

@@ -8,7 +8,8 @@
 //! - which PVC holds each member's data, and therefore which members have lost their data;
 //! - which objects, etcd users and roles were created by runs, and may therefore be deleted;
 //! - which etcd version an unfinished upgrade started from;
-//! - what an unfinished run was asked to do, the snapshot that it saved, and the settings from before it;
+//! - what an unfinished run was asked to do, and the snapshot that it saved;
+//! - which backup settings were last in force, and what the last Helm upgrade has replaced;
 //! - which pod template last worked, and whether the backup has failed its test;
 //! - whether the Helm chart's Jobs need a reviewed plan;
 //! - how many repairs the guard has made, and which of `guard.sizes` was chosen.
@@ -31,11 +32,13 @@ pub(crate) mod earlier;
 mod format;
 mod resolved_intent;
 mod run;
+mod safeguards;
 
 pub use accounts::{Account, AccountRecord, AuthRecord};
 pub use format::{FORMAT_VERSION, UnknownFields, Unreadable};
 pub use resolved_intent::{Adopted, Replaced, ResolvedIntent, RestoreSource, Restored};
 pub use run::{PastRun, RunRecord, Snapshot, StepCount};
+pub use safeguards::{BackupRecord, HelmUpgrade};
 
 /// The journal of one stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,6 +103,12 @@ pub struct Journal {
     /// The last test of the backup, if it has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_backup_test: Option<FailedTest>,
+    /// The backup settings. `None` until a run has recorded them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backups: Option<BackupRecord>,
+    /// The last upgrade of the Helm release, unless a run has since applied a file that is not from Helm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub helm_upgrade: Option<HelmUpgrade>,
     /// The fields that a newer version has added.
     #[serde(flatten)]
     pub unknown: UnknownFields,

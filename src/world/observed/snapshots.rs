@@ -56,6 +56,9 @@ pub struct FailedTest {
     pub at: Timestamp,
     /// Why the test failed.
     pub why: String,
+    /// Whether the test has also failed its run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_failed_run: bool,
 }
 
 impl Snapshots {

@@ -65,7 +65,6 @@ impl Past {
                     Some(RunRecord {
                         snapshot,
                         stack,
-                        settings_before: None,
                         audit: None,
                         unknown: UnknownFields::new(),
                         resolved_intent,

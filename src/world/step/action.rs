@@ -532,7 +532,7 @@ pub enum Placeholder {
     /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
     /// The UID of the journal's ConfigMap, with which pods mark the backups that they store. The backup CronJob also gets
-    /// the client Service's cluster IP.
+    /// the client Service's cluster IP, and the holds on existing backups.
     Install,
 }
 

@@ -15,7 +15,7 @@ use crate::harness::{
     worlds::{NOW, World, stack},
 };
 
-const PUBLIC: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+const PUBLIC: &str = "age12rygkjpq83pe48zmu82k9vx89hyws50dctlkx0dzffsygvs9dqtsd5ng3g";
 
 fn unencrypted() -> String {
     file("secret = 'keys'")
@@ -86,11 +86,11 @@ fn restore_goes_ahead_with_a_wrong_key() {
 }
 
 #[test]
-fn returning_to_the_public_key_from_before_a_failed_run_needs_no_consent() {
+fn public_key_that_the_cron_job_still_has_needs_no_consent_after_a_failed_run() {
     let mut world = after_applying(&encrypted());
     begin_run(&mut world, &unencrypted(), ResolvedIntent::default());
-    world.store(stack(&unencrypted()).schedules.remove(0));
-    let plan = plan_to(world, secret_with(&["age1other"]), &encrypted());
+    let plan =
+        plan_to(world, secret_with(&["age1other"]), &format!("[cluster]\nmembers = 5\n{}", encrypted()));
     assert!(!plan.is_empty() && !needs_consent(&plan));
 }
 
@@ -103,9 +103,12 @@ fn stops_encrypting(plan: &Plan) -> bool {
 }
 
 #[test]
-fn removing_the_public_key_needs_consent_while_backups_continue() {
+fn removing_the_public_key_needs_consent_and_so_does_removing_the_table() {
     assert!(stops_encrypting(&plan_with_right_key(after_applying(&encrypted()), &unencrypted())));
-    assert!(!stops_encrypting(&plan_with_right_key(after_applying(&encrypted()), "")));
+    assert_eq!(
+        plan_with_right_key(after_applying(&encrypted()), "").grants().safeguards(),
+        [Safeguard::Backups, Safeguard::BackupEncryption]
+    );
     assert!(plan_with_right_key(after_applying(&encrypted()), &encrypted()).is_empty());
 }
 
@@ -115,11 +118,10 @@ fn removing_the_public_key_needs_consent_even_if_no_object_changes() {
     let with_key = format!("{without_key}encrypt_to = ['{PUBLIC}']\n");
     let mut world = after_applying(&with_key);
     world.desired = adjust_to_live(&stack(without_key), &world.live);
-    // A recording does not have the last run's stack file.
-    let plan = world.unchecked_plan();
+    let plan = world.plan();
     assert!(plan.changes.is_empty() && stops_encrypting(&plan));
 
-    // The run checks that nothing is left to do before it records its success.
+    // The run checks that nothing is left to do.
     begin_run(&mut world, without_key, ResolvedIntent::default()).finished_at = Some(NOW);
     assert!(plan_with_right_key(world, without_key).is_empty());
 }
@@ -134,11 +136,13 @@ fn destroy_without_the_public_key_needs_consent_only_if_it_saves_a_snapshot() {
 }
 
 #[test]
-fn reverting_a_failed_run_that_added_the_public_key_is_only_announced() {
-    let mut world = after_applying(&unencrypted());
-    begin_run(&mut world, &encrypted(), ResolvedIntent::default());
-    world.store(stack(&encrypted()).schedules.remove(0));
-    let plan = plan_with_right_key(world, &unencrypted());
-    assert!(!stops_encrypting(&plan));
-    assert_eq!(plan.safeguards_given_up(), [Safeguard::BackupEncryption].into());
+fn reverting_a_failed_run_needs_consent_only_if_its_public_key_has_reached_the_cron_job() {
+    for has_reached in [false, true] {
+        let mut world = after_applying(&unencrypted());
+        begin_run(&mut world, &encrypted(), ResolvedIntent::default());
+        if has_reached {
+            world.store(stack(&encrypted()).schedules.remove(0));
+        }
+        assert_eq!(stops_encrypting(&plan_with_right_key(world, &unencrypted())), has_reached);
+    }
 }

@@ -8,21 +8,22 @@ use etcdctl_stack::{
         render::{self, About, Limit, Links, PlanWithStatus, Style},
     },
     plan::{
-        Action, Allowances, Confidence, Ending, Flag, Intent, Placeholder, Plan, Step, action_hashes,
-        adjust_to_live, settings_before, unknown,
+        Action, Allowances, Confidence, Ending, Intent, Placeholder, Plan, Step, action_hashes,
+        adjust_to_live, unknown, without_ended_holds,
     },
-    value::{member::Id, object::Object},
-    world::observed::{
-        DormantCluster, Effort, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::RunRecord,
+    value::{
+        object::{Kind, Object},
+        safeguard::Safeguard,
     },
+    world::observed::{Lookup, ResolvedIntent, journal::RunRecord},
 };
 use serde_json::{Value, json};
 
 use crate::harness::{
-    leaked::LeakedText as _,
     records::run,
     rendering::text,
-    worlds::{CLUSTER, NOW, World, codes, days, stack, stack_file},
+    warnings::warns_of,
+    worlds::{NOW, World, codes, stack, stack_file},
 };
 
 const STORE: &str = "/spec/jobTemplate/spec/template/spec/containers/0";
@@ -51,245 +52,96 @@ pub fn after_applying(file: &str) -> World {
 
 /// Records the start of a run with this file, as the executor does.
 pub fn begin_run<'a>(world: &'a mut World, file: &str, resolved_intent: ResolvedIntent) -> &'a mut RunRecord {
-    let stack = stack_file(file);
-    let last = &mut world.journal().run;
-    let settings_before = last.as_ref().and_then(|last| settings_before(last, &stack));
-    last.insert(RunRecord { stack, settings_before, ..run(resolved_intent, None) })
+    world.desired = adjust_to_live(&stack(file), &world.live);
+    world.intent.end = resolved_intent.end;
+    let backups = world.unchecked_plan().backups.as_ref().map(|backups| backups.record_at(NOW));
+    world.intent.end = None;
+    world.journal().backups = backups;
+    world.journal().run.insert(RunRecord { stack: stack_file(file), ..run(resolved_intent, None) })
 }
 
-/// Returns a listing of the bucket with one snapshot for each of these ages, in days.
-fn listing(ages: &[i64]) -> Snapshots {
-    let snapshot = |age: &i64| KnownSnapshot {
-        path: format!("s3://backups/{age}.db"),
-        cluster_id: CLUSTER,
-        revision: 100 - age,
-        saved_at: days(-age),
-        bytes: 4096,
-    };
-    Snapshots {
-        found: ages.iter().map(snapshot).collect(),
-        places: vec!["s3://backups".into()],
-        effort: Some(Effort::Quick),
-        ..Snapshots::default()
-    }
+/// Returns for how many hours the plan holds the existing snapshots. The inner `None` means forever.
+fn new_hold(plan: &Plan) -> Option<Option<u64>> {
+    Some(plan.backups.as_ref()?.new_hold?.snapshots.map(|seconds| seconds / 3600))
 }
 
-fn unlisted() -> Snapshots {
-    Snapshots { unread: Some("the bucket does not answer".into()), ..Snapshots::default() }
-}
-
-fn plan_with(mut world: World, snapshots: Snapshots, file: &str) -> Plan {
-    world.live.snapshots = snapshots;
-    plan_to(world, file)
-}
-
-#[track_caller]
-fn needs_consent(plan: &Plan) -> bool {
-    let flags = plan.grants().flags();
-    assert!(flags.is_empty() || flags == ["--allow-delete Safeguard/backup-history"], "{flags:?}");
-    !flags.is_empty()
+fn store_arguments(plan: &Plan) -> String {
+    let cron_job = plan.changes.iter().find(|change| change.key.kind == Kind::CronJob).expect("a CronJob");
+    cron_job.wanted.pointer(&format!("{STORE}/args")).expect("arguments").to_string()
 }
 
 #[test]
-fn shorter_history_needs_consent_only_if_an_existing_snapshot_is_affected() {
-    for (before, after, ages, is_affected) in [
-        ("keep = 28", "keep = 2", &[0, 1, 2][..], true),
-        ("keep = 28", "keep = 3", &[0, 1, 2], true),
-        ("keep = 28", "keep = 4", &[0, 1, 2], false),
-        ("keep = 28", "keep = 1", &[], false),
-        ("", "keep = 2", &[0, 1, 2], true),
-        ("keep = 2", "keep = 3", &[0, 1, 2], false),
-        ("keep = 1; keep_daily = 30", "keep = 1", &[0], true),
-        ("keep = 1; keep_daily = 30", "keep = 1; keep_daily = 3", &[0, 1, 2], true),
-        ("keep = 1; keep_daily = 30", "keep = 1; keep_daily = 4", &[0, 1, 2], false),
-        ("keep = 9; keep_daily = 30", "keep = 9", &[0, 1, 2], false),
-        ("continuous = '72h'", "continuous = '36h'", &[0, 2], true),
-        ("continuous = '72h'", "continuous = '36h'", &[0, 1], false),
-        ("keep = 1; continuous = '72h'", "keep = 1", &[0, 1], true),
-        ("", "continuous = '1h'", &[0, 1], false),
-        ("keep = 2; bucket = 's3://other'", "keep = 2", &[0, 1, 2], true),
+fn shorter_retention_holds_the_existing_backups_and_needs_no_consent() {
+    let hourly = |settings: &str| file(settings).replace("0 3 * * *", "@hourly");
+    for (before, after, hours) in [
+        (file("keep = 28"), file("keep = 2"), Some(Some(28 * 24))),
+        (hourly("keep = 28"), hourly("keep = 2"), Some(Some(28))),
+        (file(""), file("keep = 2"), Some(None)),
+        (hourly("keep = 1; keep_daily = 30"), hourly("keep = 9"), Some(Some(30 * 24))),
+        (hourly("keep = 1; continuous = '72h'"), hourly("keep = 1"), Some(Some(73))),
+        (file("continuous = '72h'"), file("continuous = '36h'"), Some(None)),
+        (file("keep = 14"), hourly("keep = 14"), Some(Some(14 * 24))),
+        (file("keep = 2"), file("keep = 2; endpoint = 'http://other.invalid'"), Some(Some(48))),
+        (file("keep = 2"), file("keep = 3; keep_daily = 7; continuous = '1h'"), None),
+        (file("keep = 2"), hourly(""), None),
     ] {
-        let plan = plan_with(after_applying(&file(before)), listing(ages), &file(after));
-        let outcome = [needs_consent(&plan), deletion_warning(&plan).is_some()];
-        assert_eq!(outcome, [is_affected; 2], "{before} -> {after} with {ages:?}");
+        let plan = plan_to(after_applying(&before), &after);
+        assert_eq!(new_hold(&plan), hours, "{before} -> {after}");
+        assert_eq!(store_arguments(&plan).contains("--holds"), hours.is_some(), "{before} -> {after}");
+        assert!(!plan.safeguards_given_up().contains(&Safeguard::BackupHistory));
     }
+    let plan = plan_to(after_applying(&file("keep = 28")), &file("keep = 2"));
+    assert!(plan.grants().is_empty());
+    warns_of(&plan, "any existing snapshots stay until they are 28 days old");
+    assert_matches!(&plan.steps[0].actions[0], Action::Apply { placeholders, .. } if *placeholders == [Placeholder::Install]);
 }
 
 #[test]
-fn more_frequent_schedule_needs_consent_once_there_is_a_snapshot() {
-    let nightly = file("keep = 14");
-    let hourly = nightly.replace("0 3 * * *", "@hourly");
-    let with = |ages: &[i64]| needs_consent(&plan_with(after_applying(&nightly), listing(ages), &hourly));
-    assert_eq!([with(&[]), with(&[3])], [false, true]);
+fn first_retention_only_holds_backups_if_an_earlier_release_may_have_saved_some() {
+    assert_eq!(new_hold(&plan_to(World::with_namespace(), &file("keep = 3"))), None);
+    assert_eq!(new_hold(&plan_to(after_applying(""), &file("keep = 3"))), None);
+    let mut from_earlier_release = after_applying("");
+    from_earlier_release.journal().backups = None;
+    assert_eq!(new_hold(&plan_to(from_earlier_release, &file("keep = 3"))), Some(None));
 }
 
 #[test]
-fn shorter_change_log_needs_consent_for_the_log_of_a_cluster_that_a_restore_has_replaced() {
-    let mut snapshots = listing(&[0, 2]);
-    snapshots.found[1].cluster_id = Id(0xdead);
-    let mut world = after_applying(&file("continuous = '72h'"));
-    let replaced = DormantCluster { cluster_id: Some(Id(0xdead)), ..DormantCluster::default() };
-    world.journal().dormant_clusters.insert("earlier".to_owned(), replaced);
-    assert!(needs_consent(&plan_with(world, snapshots, &file("continuous = '36h'"))));
-}
-
-#[test]
-fn local_snapshots_and_those_of_other_clusters_are_not_affected() {
-    let mut snapshots = listing(&[0, 1]);
-    snapshots.found[0].path = "/home/ann/snapshots/0.db".into();
-    snapshots.found[1].cluster_id = Id(0xdead);
-    assert!(!needs_consent(&plan_with(after_applying(&file("keep = 28")), snapshots, &file("keep = 1"))));
-}
-
-#[test]
-fn store_that_was_not_listed_needs_consent_and_does_not_change_the_digest() {
-    let with = |snapshots| plan_with(after_applying(&file("keep = 28")), snapshots, &file("keep = 2"));
-    let [empty, failed, unread] = [listing(&[]), unlisted(), Snapshots::default()].map(with);
-    assert_eq!([&empty, &failed, &unread].map(needs_consent), [false, true, true]);
-    assert!(deletion_warning(&failed).unwrap().ends_with("there are any: the bucket does not answer"));
-    assert!(empty.digest.is_some() && empty.digest == failed.digest);
-
-    // The command that one machine prints also works on the other.
-    let allowances = Allowances::from_iter(failed.needs().delete.into_iter().map(Flag::Delete));
-    assert!(allowances.missing(&failed).is_empty());
-    assert_eq!(allowances.named_but_not_deleted(&empty), (vec![], vec![]));
-}
-
-#[test]
-fn first_backups_in_a_store_and_a_first_change_log_need_consent_only_if_earlier_ones_are_found() {
-    for (before, after, is_needed) in [
-        (String::new(), file("keep = 2"), false),
-        (file("keep = 2; bucket = 's3://other'"), file("keep = 2"), false),
-        (file("keep = 2"), file("keep = 2; continuous = '1h'"), false),
-        // The other endpoint may be another name for the same server.
-        (file("keep = 28"), file("keep = 2; endpoint = 'http://other.invalid'"), true),
-    ] {
-        let plan = plan_with(after_applying(&before), unlisted(), &after);
-        assert_eq!(needs_consent(&plan), is_needed, "{before} -> {after}");
-        assert!(deletion_warning(&plan).is_some());
-    }
-    let mut with_log = listing(&[2, 3]);
-    with_log.found[0].path = "@end".into();
-    assert!(needs_consent(&plan_with(after_applying(&file("")), with_log, &file("continuous = '1h'"))));
-}
-
-#[test]
-fn deleted_cron_job_is_compared_with_the_last_applied_file() {
-    let with = |settings: &str| {
-        let mut world = after_applying(&file("keep = 3"));
-        world.delete(&world.desired.names.backup());
-        plan_with(world, listing(&[0, 1, 2]), &file(settings))
-    };
-    assert_eq!(deletion_warning(&with("keep = 3")), None);
-    assert_eq!([needs_consent(&with("keep = 3")), needs_consent(&with("keep = 2"))], [false, true]);
-}
-
-#[test]
-fn returning_to_the_settings_from_before_failed_runs_needs_no_consent() {
-    let revert = |succeeds: bool, settings: &str| {
-        let mut world = after_applying(&file("keep = 2"));
-        begin_run(&mut world, &file("keep = 27"), ResolvedIntent::default());
-        let run = begin_run(&mut world, &file("keep = 28"), ResolvedIntent::default());
-        if succeeds {
-            run.finished_at = Some(NOW);
-            run.settings_before = None;
-        }
-        world.store(stack(&file("keep = 28")).schedules.remove(0));
-        plan_with(world, listing(&[0, 1, 2]), &file(settings))
-    };
-    let reverted = revert(false, "keep = 2");
-    assert!(!needs_consent(&reverted) && deletion_warning(&reverted).is_some());
-    assert!(needs_consent(&revert(false, "keep = 1")));
-    assert!(needs_consent(&revert(true, "keep = 2")));
-}
-
-#[test]
-fn file_of_a_destroy_does_not_count_as_applied() {
-    let mut world = after_applying(&file("keep = 28"));
+fn retention_outlives_the_cron_job() {
     let destroy = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
-    begin_run(&mut world, &file("keep = 2"), destroy).finished_at = Some(NOW);
-    world.delete(&world.desired.names.backup());
-    assert!(needs_consent(&plan_with(world, listing(&[0, 1, 2]), &file("keep = 2"))));
-}
-
-fn deletion_warning(plan: &Plan) -> Option<&str> {
-    plan.warnings.iter().find_map(|warning| {
-        Some(warning.message.leaked_text().strip_prefix("backups ")?.split_once(" be deleted, because ")?.1)
-    })
-}
-
-#[test]
-fn plan_announces_each_change_that_makes_the_next_backup_delete_more() {
-    for (before, after, cause) in [
-        ("keep = 1; keep_daily = 30", "keep = 1", Some("`backup.keep_daily = 30` is removed")),
-        (
-            "keep = 1; keep_daily = 30",
-            "keep = 9; keep_daily = 7",
-            Some("`backup.keep_daily` falls from 30 to 7"),
-        ),
-        ("keep = 28", "keep = 14", Some("`backup.keep` falls from 28 to 14")),
-        ("", "keep = 14", Some("`backup.keep` is newly set")),
-        ("continuous = '72h'", "continuous = '90m'", Some("`backup.continuous` falls from 72h to 90m")),
-        ("keep = 1; continuous = '72h'", "keep = 1", Some("`backup.continuous` is removed")),
-        ("keep = 1", "keep = 1; bucket = 's3://old'", Some("retention now applies to another location")),
-        (
-            "keep = 1",
-            "keep = 1; endpoint = 'http://old.invalid'",
-            Some("retention now applies to another location"),
-        ),
-        ("", "continuous = '1h'", Some("`backup.continuous` is newly set")),
-        ("keep = 1; keep_daily = 7; continuous = '1h'", "keep = 2; keep_daily = 8; continuous = '2h'", None),
-        ("keep = 1", "keep = 1; keep_daily = 7", None),
-        ("keep = 1; keep_daily = 7; continuous = '1h'", "", None),
-    ] {
-        let plan = plan_to(World::applied(&file(before)), &file(after));
-        let announced = deletion_warning(&plan).and_then(|warning| Some(warning.split_once(". ")?.0));
-        assert_eq!(announced, cause, "{before} -> {after}");
+    for (last_file, last_run) in [(String::new(), ResolvedIntent::default()), (file("keep = 2"), destroy)] {
+        let with = |settings: &str| {
+            let mut world = after_applying(&file("keep = 3"));
+            begin_run(&mut world, &last_file, last_run.clone()).finished_at = Some(NOW);
+            world.delete(&world.desired.names.backup());
+            new_hold(&plan_to(world, &file(settings)))
+        };
+        assert_eq!([with("keep = 3"), with("keep = 2")], [None, Some(Some(72))], "{last_file}");
     }
 }
 
 #[test]
-fn plan_announces_a_schedule_with_which_keep_covers_less_time() {
-    let with = |schedule: &str, settings: &str| file(settings).replace("0 3 * * *", schedule);
-    let nightly = with("0 3 * * *", "keep = 14");
-    for (before, after, is_announced) in [
-        (&nightly, with("0 * * * *", "keep = 14"), true),
-        (&nightly, with("@every 23h", "keep = 14"), true),
-        (&nightly, with("@hourly", "keep = 335"), true),
-        (&nightly, with("@hourly", "keep = 336"), false),
-        (&nightly, with("@midnight", "keep = 14"), false),
-        (&nightly, with("0 3 * * 1-5", "keep = 14"), false),
-        (&nightly, with("@hourly", ""), false),
-        (&with("0 3 * * 1-5", "keep = 2"), with("0 3 * * *", "keep = 2"), true),
-        (&with("0 */6 * * *", "keep = 2"), with("0 0-3 * * *", "keep = 2"), true),
-        (&with("0 3 * * *", "continuous = '1h'"), with("@hourly", "continuous = '1h'"), false),
+fn ending_scheduled_or_continuous_backups_needs_consent_but_hibernating_does_not() {
+    let streaming = file("continuous = '1h'");
+    for (after, is_needed) in [
+        (String::new(), true),
+        ("[backup]\nbucket = 's3://backups'\n".to_owned(), true),
+        (file(""), true),
+        (format!("[cluster]\nhibernate = true\n{streaming}"), false),
     ] {
-        let plan = plan_to(World::applied(before), &after);
-        let announced =
-            deletion_warning(&plan).map(|cause| cause.starts_with("`backup.schedule` runs more often"));
-        assert_eq!(announced, is_announced.then_some(true), "{before} -> {after}");
+        let plan = plan_to(after_applying(&streaming), &after);
+        assert_eq!(plan.grants().safeguards() == [Safeguard::Backups], is_needed, "{after}");
     }
-    let plan = plan_to(World::applied(&nightly), &with("@weekly", "keep = 13"));
-    assert!(deletion_warning(&plan).unwrap().starts_with("`backup.keep` falls from 14 to 13. "));
 }
 
 #[test]
-fn first_schedule_announces_a_deletion_only_if_the_cluster_already_exists() {
-    assert!(deletion_warning(&plan_to(World::bootstrapped(), &file("keep = 3"))).is_some());
-    assert_eq!(deletion_warning(&plan_to(World::with_namespace(), &file("keep = 3"))), None);
-}
-
-#[test]
-fn every_format_says_which_backups_are_deleted_and_when() {
-    let plan = plan_to(World::applied(&file("keep = 2; keep_daily = 30")), &file("keep = 2; keep_daily = 7"));
-    assert_eq!(
-        deletion_warning(&plan),
-        Some(
-            "`backup.keep_daily` falls from 30 to 7. The next scheduled backup (`0 3 * * *` in UTC) permanently \
-             deletes this cluster's older snapshots in `s3://backups`. It keeps only the newest 2 proven \
-             snapshots and the last one of each of 7 days"
-        )
-    );
+fn allowance_ends_the_holds_and_every_format_says_that_backups_are_deleted() {
+    let mut world = after_applying(&file("keep = 28"));
+    world.intent.delete.insert(Safeguard::BackupHistory.allowance());
+    world.desired =
+        without_ended_holds(adjust_to_live(&stack(&file("keep = 2")), &world.live), &world.intent);
+    let plan = world.applicable_plan();
+    assert!(!store_arguments(&plan).contains("--holds") && new_hold(&plan).is_none());
+    assert_eq!(plan.grants().flags(), ["--allow-delete Safeguard/backup-history"]);
     let stored = StoredPlan {
         stack: String::new(),
         intent: Intent::default(),
@@ -315,7 +167,7 @@ fn every_format_says_which_backups_are_deleted_and_when() {
         render::plans_html(&[saved], NOW),
     ];
     for output in outputs {
-        assert!(output.contains("permanently deletes this"), "{output}");
+        assert!(output.contains("permanently deletes those"), "{output}");
         assert!(output.contains("ets scheduled backups delete older backups"), "{output}");
         assert!(
             !output.contains("deletes `Safeguard") && !output.contains("Permanently deletes"),

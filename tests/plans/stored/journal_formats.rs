@@ -55,7 +55,7 @@ fn each_format_is_read_whole() {
 fn recording_has_the_template_change_and_says_whether_the_journal_needs_a_migration() {
     let text = fixture("recordings/1.12.json");
     let recording = Recording::read(&text).unwrap();
-    assert_eq!(recording.text(), text);
+    assert_eq!(recording.text(), text.replace("\"1.12\"", "\"1.13\""));
     let earlier =
         Recording::read(include_str!("../../releases/7b646fe/unfinished/change/recording.json")).unwrap();
     for (recording, needs_migration) in [(recording, false), (earlier, true)] {

@@ -195,7 +195,7 @@ fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     };
     let cut = &text[..text.len() / 2];
     let version = |version: &str| {
-        text.replace("\"format_version\": \"1.12\"", &format!("\"format_version\": \"{version}\""))
+        text.replace("\"format_version\": \"1.13\"", &format!("\"format_version\": \"{version}\""))
     };
     let merged = text.replacen("\n  ", "\n<<<<<<< HEAD\n  ", 1);
     let without = text.replace("\"pods\":", "\"pots\":");
@@ -208,8 +208,8 @@ fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
         (&merged, "damaged"),
         (&without, "damaged"),
         (&version("2.0"), "newer"),
-        (&version("1.13").replace("\"pods\":", "\"pots\":"), "newer"),
-        (&version("1.13"), "fine"),
+        (&version("1.14").replace("\"pods\":", "\"pots\":"), "newer"),
+        (&version("1.14"), "fine"),
     ] {
         assert_eq!(why(text), wanted);
     }

@@ -1,6 +1,9 @@
-//! The stored files of an undo that was killed in its second phase, and a saved plan that gives up a safeguard.
+//! The stored files of an undo that was killed in its second phase, of holds, and of plans that give up a safeguard.
 
-use etcdctl_stack::{output::plan_file::PlanFile, world::observed::Journal};
+use etcdctl_stack::{
+    output::plan_file::PlanFile,
+    world::{observed::Journal, recording::Recording},
+};
 use serde_json::{Value, json};
 
 use crate::harness::records::read_earlier_recording;
@@ -24,4 +27,20 @@ fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss(
         saved.stored_plan().unwrap().plan.grants().flags(),
         ["--allow-delete Safeguard/network-policy"]
     );
+}
+
+#[test]
+fn recording_with_a_hold_and_saved_plan_that_ends_the_backups_are_read_without_loss() {
+    let text = include_str!("../../fixtures/recordings/1.13.json");
+    let recording = Recording::read(text).unwrap();
+    assert_eq!(parse(&recording.text()), parse(text));
+    let journal = recording.observed().live.journal.found().unwrap().clone();
+    let stored = journal.to_stored().unwrap();
+    assert_eq!(parse(stored["journal"].as_str().unwrap())["requires"], json!(["holds"]));
+    assert_eq!(Journal::from_stored(&stored, &[]), Ok(journal));
+
+    let text = include_str!("../../fixtures/saved/1.13.json");
+    let saved = PlanFile::read(text).unwrap();
+    assert_eq!(json!(saved)["content"], parse(text)["content"]);
+    assert_eq!(saved.stored_plan().unwrap().plan.grants().flags(), ["--allow-delete Safeguard/backups"]);
 }

@@ -65,10 +65,11 @@ fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
         let mut one = saved(&world);
         let text = one.text();
         let read = PlanFile::read(&text).expect("it is whole");
-        // The file holds only the messages of warnings.
+        // The file holds only the messages of warnings. A run plans its record of the backups again.
         if let Content::Plan(stored) = &mut one.content {
             let mut plan = Draft::clone(&stored.plan);
             plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
+            plan.backups = None;
             assert_eq!(read.stored_plan().map(|read| &*read.plan), Some(&plan));
             stored.plan = finished(&plan);
         }

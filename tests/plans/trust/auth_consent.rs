@@ -1,10 +1,19 @@
 //! Plans that disable auth, or that enable it after any client could have created users and set passwords.
 
 use etcdctl_stack::{
-    plan::{settings_after_success, settings_before},
-    value::access::{ROOT, User},
-    world::observed::{Lookup, journal::RunRecord},
+    plan::{PlanInputs, PlannedFile, plan},
+    stack::parse_and_check,
+    value::{
+        access::{ROOT, User},
+        canonical::sha256,
+    },
+    world::observed::{
+        Lookup,
+        journal::{HelmUpgrade, RunRecord},
+    },
 };
+use jiff::SignedDuration;
+use serde_json::json;
 
 use super::access::{ORDERS, after, before, changes, there};
 use crate::{
@@ -18,20 +27,16 @@ use crate::{
 const NO_AUTH: &str = "[[tls.users]]\nname = \"app\"\n";
 const DISABLING: [&str; 1] = ["--allow-delete Safeguard/auth"];
 const KEEPING_USERS: [&str; 1] = ["--allow-delete Safeguard/auth-users"];
+/// The path of the stack file in the chart's Jobs.
+const IN_JOBS: &str = "/values/stack.toml";
 const NOTHING: [&str; 0] = [];
 
-/// The allowances that the plan needs. They depend on the last run's stack file, which a recording lacks.
 fn flags(world: &World) -> Vec<String> {
     world.unchecked_plan().grants().flags()
 }
 
 fn succeeded(file: &str) -> RunRecord {
     RunRecord { stack: stack_file(file), finished_at: Some(NOW), ..RunRecord::started(NOW) }
-}
-
-/// A run of `file` that has failed, after a run of `earlier` that succeeded.
-fn failed(earlier: &str, file: &str) -> RunRecord {
-    RunRecord { settings_before: settings_before(&succeeded(earlier), &stack_file(file)), ..succeeded(file) }
 }
 
 fn with_role(role: &str) -> User {
@@ -51,24 +56,36 @@ fn disabling_auth_needs_an_allowance_unless_the_file_says_so() {
 }
 
 #[test]
-fn reverting_a_failed_run_that_enabled_auth_needs_no_allowance() {
-    let mut world = after(NO_AUTH);
-    world.journal().run = Some(failed(NO_AUTH, ORDERS));
-    assert_eq!(flags(&world), NOTHING);
-    world.journal().run = Some(failed(ORDERS, NO_AUTH));
-    assert_eq!(flags(&world), DISABLING);
+fn disabling_auth_needs_an_allowance_whatever_the_last_run_has_applied() {
+    for file in [NO_AUTH, ORDERS] {
+        let mut world = after(NO_AUTH);
+        world.journal().run = Some(RunRecord { finished_at: None, ..succeeded(file) });
+        assert_eq!(flags(&world), DISABLING);
+    }
 }
 
 #[test]
-fn run_that_succeeds_without_disabling_auth_gives_no_consent_to_the_next() {
-    let mut world = after(NO_AUTH);
-    world.journal().run = Some(failed(ORDERS, NO_AUTH));
-    let settings_before = settings_after_success(world.journal());
-    world.journal().run = Some(RunRecord { settings_before, ..succeeded(NO_AUTH) });
-    assert_eq!(flags(&world), DISABLING);
-
-    world.journal().auth.enabled = false;
-    assert_eq!(settings_after_success(world.journal()), None);
+fn only_a_prompt_helm_rollback_to_the_settings_before_the_upgrade_needs_no_token() {
+    let rendered = |revision: u64, file: &str| {
+        format!("# Applied by the Helm release shop.\n# {{\"revision\":{revision}}}\n{}", stack_file(file))
+    };
+    let needs_token = |revision: u64, file_before: &str, minutes: i64| {
+        let mut world = after(NO_AUTH);
+        let settings = parse_and_check("orders.toml", &stack_file(file_before)).expect("a valid file").stack;
+        let earlier_settings = sha256(&json!(settings));
+        let at = NOW - SignedDuration::from_mins(minutes);
+        world.journal().helm_upgrade = Some(HelmUpgrade { revision: 2, at, earlier_settings });
+        let text = rendered(revision, NO_AUTH);
+        let checked = parse_and_check(IN_JOBS, &text).expect("a valid file");
+        let file = PlannedFile { path: IN_JOBS, text: &text, checked: &checked, sibling_stacks: None };
+        let observed = world.observed();
+        let inputs = PlanInputs::new(&world.desired, &observed, &world.intent, NOW);
+        !plan(PlanInputs { file: Some(file), ..inputs }).grants().is_empty()
+    };
+    assert!(!needs_token(1, NO_AUTH, 59));
+    assert!(needs_token(1, NO_AUTH, 60));
+    assert!(needs_token(3, NO_AUTH, 1));
+    assert!(needs_token(1, "", 1));
 }
 
 #[test]
@@ -110,14 +127,4 @@ fn enabling_auth_needs_an_allowance_if_a_user_of_someone_else_gets_access() {
             warns_of(&world.plan(), &format!("first run `etcdctl user delete {name}`"));
         }
     }
-}
-
-#[test]
-fn reverting_a_failed_run_that_disabled_auth_needs_no_allowance() {
-    let mut world = before(ORDERS);
-    there(&mut world).users.insert("extra".into(), with_role(ROOT));
-    world.journal().run = Some(failed(ORDERS, NO_AUTH));
-    assert_eq!(flags(&world), NOTHING);
-    world.journal().run = Some(succeeded(ORDERS));
-    assert_eq!(flags(&world), KEEPING_USERS);
 }

@@ -1,13 +1,10 @@
 //! Plans that remove a NetworkPolicy's restrictions, on ports where the members do or do not authenticate.
 
-use etcdctl_stack::{
-    plan::{Ending, adjust_to_live, settings_before},
-    world::observed::journal::RunRecord,
-};
+use etcdctl_stack::plan::{Ending, adjust_to_live};
 
 use crate::harness::{
     warnings::warns_of,
-    worlds::{NOW, World, stack, stack_file},
+    worlds::{World, stack},
 };
 
 const POLICY: &str = "[network]\npolicy = true\n";
@@ -52,18 +49,4 @@ fn destroy_needs_no_allowance_for_the_network_policy() {
     let mut world = changed(NO_CLIENT_CERTIFICATES, LIMITED, "");
     world.intent.end = Some(Ending::Destroy);
     assert!(!needs_flag(&world));
-}
-
-#[test]
-fn reverting_the_policy_of_a_failed_run_needs_no_allowance() {
-    for (before_the_run, is_needed) in [("", false), (LIMITED, true)] {
-        let file = |network: &str| stack_file(&format!("{NO_CLIENT_CERTIFICATES}{network}"));
-        let succeeded = RunRecord { stack: file(before_the_run), ..RunRecord::started(NOW) };
-        let settings_before = settings_before(&succeeded, &file(LIMITED));
-        let mut world = changed(NO_CLIENT_CERTIFICATES, LIMITED, "");
-        world.journal().run =
-            Some(RunRecord { stack: file(LIMITED), settings_before, finished_at: Some(NOW), ..succeeded });
-        let flags = world.unchecked_plan().grants().flags();
-        assert_eq!(flags.iter().any(|flag| flag == FLAG), is_needed, "{before_the_run}");
-    }
 }

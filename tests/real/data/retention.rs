@@ -20,7 +20,9 @@ use crate::harness::{
     snapshots::{ALLOWED, has},
 };
 
-/// The flag that allows a plan to shorten the history of backups.
+/// The flag that ends automatic backups.
+pub const END_BACKUPS: [&str; 2] = ["--allow-delete", "Safeguard/backups"];
+/// The flag that applies a shorter retention to the existing backups.
 pub const SHORTER_HISTORY: [&str; 2] = ["--allow-delete", "Safeguard/backup-history"];
 
 /// Runs a scheduled backup, which must succeed, and returns its log.
@@ -64,7 +66,7 @@ fn volume(place: &Place) -> PathBuf {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_lower_keep_needs_consent_before_the_job_deletes_snapshots() {
+fn soak_lower_keep_holds_the_existing_snapshots_until_the_allowance_ends_the_hold() {
     skip_unless_may_break!("scheduled backups");
     let server = server();
     let file = |keep: u8| scheduled_file("", &bucket(&server), &format!("keep = {keep}"));
@@ -76,10 +78,26 @@ fn soak_lower_keep_needs_consent_before_the_job_deletes_snapshots() {
         back_up(&place, name);
     }
     place.write(&file(1));
-    with_keys(&place, "plan", &["--json"]).expect(3).diagnostic("plan::needs_delete");
-    with_keys(&place, "apply", &[&["--auto-approve"][..], &SHORTER_HISTORY].concat()).expect(0);
+    print(place.apply(&[]));
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
-    back_up(&place, "three");
+    for name in ["three", "four"] {
+        back_up(&place, name);
+    }
+    let held = json!([["keep"], ["held"], ["held"]]);
+    assert_eq!(json!(listed(&place, "kept_for")), held);
+
+    // The hold outlives the CronJob.
+    place.write("[cluster]\nmembers = 1");
+    place.tool("plan", &["--json"]).expect(3).diagnostic("plan::needs_delete");
+    print(place.apply(&END_BACKUPS));
+    place.write(&file(1));
+    place.apply(&[]);
+    back_up(&place, "five");
+    assert_eq!(json!(listed(&place, "kept_for")), held);
+
+    print(place.apply(&SHORTER_HISTORY));
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+    back_up(&place, "six");
     let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
 }
@@ -190,6 +208,28 @@ fn soak_snapshots_that_no_key_opens_are_not_tested_and_displace_no_others() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
+fn soak_last_plain_snapshot_stays_until_a_drill_decrypts_a_newer_one() {
+    skip_unless_may_break!("scheduled backups");
+    let server = server();
+    let (private, public) = private_key();
+    let file = |more: &str| scheduled_file("", &bucket(&server), &format!("keep = 1\n{more}"));
+    let place = Place::new("offline", &file(""));
+    begin(&place, "");
+    place.apply(&[]);
+    back_up(&place, "plain");
+    place.write(&file(&format!("encrypt_to = ['{public}']")));
+    place.apply(&[]);
+    back_up(&place, "encrypted");
+    assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["known_to_open"]]));
+    says(&print(place.tool("status", &["--detailed-exitcode"]).expect(0)), &["etcdctl-stack drill"]);
+
+    run(place.command("drill", &[]).envs(KEYS).env("ESTACK_AGE_KEY", &private)).expect(0);
+    back_up(&place, "later");
+    assert_eq!(json!(listed(&place, "decryption")), json!(["not_tested", "tested"]));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_restored_namespace_prunes_nothing_until_it_is_adopted() {
     skip_unless_may_break!("restoring a namespace");
     let server = server();
@@ -256,12 +296,14 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
     back_up(&place, "five");
     place.tool("status", &["--detailed-exitcode"]).expect(0);
 
-    // The PVC is full again. With a lower `keep`, the Job makes room by itself.
+    // The PVC is full again. With a lower `keep`, the Job makes room by itself, although the snapshots are held.
     place.write(&file(1));
-    place.apply(&SHORTER_HISTORY);
+    place.apply(&[]);
     let log = back_up(&place, "six");
     assert!(log.find("Deleted ") < log.find("Stored "), "{log}");
-    assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["other_history"]]));
+    place.apply(&SHORTER_HISTORY);
+    back_up(&place, "without-hold");
+    assert_eq!(listed(&place, "kept_for")[0], json!(["keep"]));
 
     // The pods may still add files, but may no longer delete the existing ones.
     let refuse = "chown -R root . && chmod -R g+r . && chmod +t .";
@@ -325,7 +367,7 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
     let dir = place.file.with_file_name("copy");
     copy_to(&dir);
     place.write("[cluster]\nmembers = 1");
-    place.apply(&[]);
+    place.apply(&END_BACKUPS);
     assert_eq!(listing_and_latest(&place, Some(&dir)), in_bucket);
     // Planning has unpacked the snapshot, which must not change the listing.
     assert_eq!(listing_and_latest(&place, Some(&dir)), in_bucket);

@@ -212,7 +212,7 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
     all[2].proven_at = None;
     all.push(snapshot(2, 0));
     let gone = |keep, since: Option<i64>| -> Vec<i64> {
-        let retention = Retention { keep: Some(keep), keep_daily: None, since: since.map(at) };
+        let retention = Retention { keep: Some(keep), since: since.map(at), ..Retention::default() };
         retention
             .outdated(&catalog(&all, &[]), "1-9", &install("a", &[1]))
             .iter()

@@ -273,7 +273,7 @@ impl History {
         let catalog = self.catalog();
         let before = writes(&self.restorable_data(&catalog));
         let keep_daily = self.story.len().is_multiple_of(2).then_some(2);
-        let retention = Retention { keep: Some(1), keep_daily, since: Some(since) };
+        let retention = Retention { keep: Some(1), keep_daily, since: Some(since), held: Vec::new() };
         let id: Id = saved.cluster_id.parse().unwrap();
         let gone = retention.outdated(&catalog, name(&saved), &install("a", &[id.0]));
         self.bucket.retain(|snapshot| !gone.contains(snapshot));

@@ -19,7 +19,7 @@ use crate::{
     world::observed::ancestry::Origin,
 };
 
-const KEEP_ONE: Retention = Retention { keep: Some(1), keep_daily: None, since: None };
+const KEEP_ONE: Retention = Retention { keep: Some(1), keep_daily: None, since: None, held: Vec::new() };
 
 /// Returns a snapshot of cluster 1 that the install has saved.
 fn saved_by(install: &Install, hours: i64) -> StoredSnapshot {

@@ -1,5 +1,5 @@
-//! Which snapshots survive weeks of scheduled backups, with gaps, failures, clock jumps, changing settings and
-//! schedules, wrong keys, clones, and several clusters and installs.
+//! Which snapshots survive weeks of scheduled backups, with gaps, failures, clock jumps, changing settings,
+//! wrong keys, clones, and several clusters and installs.
 
 use std::{cmp::Reverse, collections::BTreeMap, slice};
 
@@ -15,11 +15,7 @@ use crate::{
         },
         snapshot::{Decryption, StoredSnapshot},
     },
-    value::{
-        install::Install,
-        member::Id,
-        retention::{Policy, Scheduled},
-    },
+    value::{install::Install, member::Id, retention::Policy},
 };
 
 /// The clusters that share the bucket prefix. Installs `a` and `b` use one fixed token, which gives ID 1. The other
@@ -87,29 +83,18 @@ impl Keys {
     }
 }
 
-/// The schedules, and the hours between their runs.
-const SCHEDULES: [(&str, i64); 5] =
-    [("@hourly", 1), ("30 */2 * * *", 2), ("@every 6h", 6), ("0 3,15 * * *", 12), ("0 3 * * *", 24)];
-
 /// One run of a CronJob.
 #[derive(Clone, Debug)]
 struct Job {
     /// An index into `CLUSTERS`.
     cluster: usize,
     /// The settings that were applied since the install's last job.
-    applied: Vec<Edit>,
-    /// How late the job is for its schedule. Negative if the clock was set back.
-    hours_late: i64,
+    applied: Option<Policy>,
+    /// The time since the last job. Negative if the clock was set back.
+    hours_later: i64,
     writes: i64,
     keys: Keys,
     outcome: JobOutcome,
-}
-
-/// An applied change of the stack file. `None` leaves the settings as they are.
-#[derive(Clone, Copy, Debug)]
-struct Edit {
-    policy: Option<Policy>,
-    schedule: Option<&'static str>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -123,23 +108,10 @@ enum JobOutcome {
     Unmarked,
 }
 
-fn policy() -> impl Strategy<Value = Policy> {
+pub fn policy() -> impl Strategy<Value = Policy> {
     let continuous = option::of((1..72_u64).prop_map(|hours| hours * 3600));
     (option::weighted(0.9, 1..4_u32), option::weighted(0.8, 1..6_u32), continuous)
         .prop_map(|(keep, days, continuous)| Policy { keep, keep_daily: keep.and(days), continuous })
-}
-
-fn schedule() -> impl Strategy<Value = &'static str> {
-    (0..SCHEDULES.len()).prop_map(|index| SCHEDULES[index].0)
-}
-
-fn hours_between_runs(schedule: &str) -> i64 {
-    SCHEDULES.iter().find(|(text, _)| *text == schedule).unwrap().1
-}
-
-fn edit() -> impl Strategy<Value = Edit> {
-    (option::weighted(0.7, policy()), option::of(schedule()))
-        .prop_map(|(policy, schedule)| Edit { policy, schedule })
 }
 
 fn keys() -> impl Strategy<Value = Keys> {
@@ -150,14 +122,14 @@ fn keys() -> impl Strategy<Value = Keys> {
 
 fn job() -> impl Strategy<Value = Job> {
     let cluster = prop_oneof![3 => Just(0), 1 => Just(1), 3 => 1..CLUSTERS.len()];
-    let applied = prop_oneof![4 => Just(Vec::new()), 1 => vec(edit(), 1..3)];
-    let hours_late = prop_oneof![20 => Just(0), 2 => 24..200_i64, 1 => -100..0_i64, 1 => -9000..9000_i64];
+    let applied = option::weighted(0.2, policy());
+    let hours_later = prop_oneof![20 => 1..24_i64, 2 => 24..200_i64, 1 => -100..0_i64, 1 => -9000..9000_i64];
     let outcome = prop_oneof![4 => Just(JobOutcome::Prunes), 1 => Just(JobOutcome::Fails), 1 => Just(JobOutcome::Unmarked)];
-    (cluster, applied, hours_late, 0..3_i64, keys(), outcome).prop_map(
-        |(cluster, applied, hours_late, writes, keys, outcome)| Job {
+    (cluster, applied, hours_later, 0..3_i64, keys(), outcome).prop_map(
+        |(cluster, applied, hours_later, writes, keys, outcome)| Job {
             cluster,
             applied,
-            hours_late,
+            hours_later,
             writes,
             keys,
             outcome,
@@ -165,29 +137,18 @@ fn job() -> impl Strategy<Value = Job> {
     )
 }
 
-/// The retention settings of one install.
-struct Settings {
-    current: Scheduled<'static>,
-    /// The settings with which the install last pruned.
-    last_used: Policy,
-    /// Whether a plan has announced a deletion since then.
-    has_announced: bool,
-    /// For each snapshot since the last announcement, the time until which its settings promised to keep it.
-    promised: BTreeMap<String, Timestamp>,
-}
-
 fn day(time: Timestamp) -> i64 {
     time.as_second().div_euclid(86_400)
 }
 
-fn catalog(bucket: &[StoredSnapshot]) -> Catalog {
+pub fn catalog(bucket: &[StoredSnapshot]) -> Catalog {
     let mut snapshots = bucket.to_vec();
     snapshots.sort_by_key(|snapshot| Reverse(snapshot.saved_at));
     Catalog::new(snapshots, Vec::new(), None)
 }
 
 /// Stores a snapshot, and deletes what a scheduled backup would.
-fn back_up(bucket: &mut Vec<StoredSnapshot>, newest: &StoredSnapshot, retention: Retention) {
+fn back_up(bucket: &mut Vec<StoredSnapshot>, newest: &StoredSnapshot, retention: &Retention) {
     bucket.push(newest.clone());
     let deleted = retention.outdated(&catalog(bucket), name(newest), &install("a", &[1, 2]));
     bucket.retain(|snapshot| !deleted.contains(snapshot));
@@ -198,7 +159,7 @@ fn assert_expendable(
     deleted: &StoredSnapshot,
     left: &[StoredSnapshot],
     newest: &StoredSnapshot,
-    retention: Retention,
+    retention: &Retention,
 ) {
     assert!(deleted != newest, "the newest snapshot was deleted");
     assert_eq!(deleted.cluster_id, newest.cluster_id);
@@ -228,15 +189,14 @@ fn assert_expendable(
 }
 
 /// Runs the jobs against one bucket, and checks every deletion.
-fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
+fn run(first: Policy, jobs: Vec<Job>) {
     let mut bucket: Vec<StoredSnapshot> = Vec::new();
     let mut savers = BTreeMap::new();
     let mut recipients = BTreeMap::new();
     let mut revisions = [None; CLUSTERS.len()];
     let mut has_marked = [false; CLUSTERS.len()];
-    let mut settings = BTreeMap::new();
+    let mut policies = BTreeMap::new();
     let mut now = at(0);
-    let mut was_clock_set_back = false;
     for (number, job) in (0..).zip(jobs) {
         let Cluster { install: id, id: cluster, .. } = CLUSTERS[job.cluster];
         let own = CLUSTERS[job.cluster].install_in_job();
@@ -246,28 +206,10 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
             continue;
         }
         has_marked[job.cluster] |= job.outcome != JobOutcome::Unmarked;
-        let settings = settings.entry(id).or_insert(Settings {
-            current: first,
-            last_used: first.policy,
-            has_announced: false,
-            promised: BTreeMap::new(),
-        });
-        for Edit { policy, schedule } in job.applied {
-            let edited = Scheduled {
-                policy: policy.unwrap_or(settings.current.policy),
-                schedule: schedule.unwrap_or(settings.current.schedule),
-            };
-            if !edited.reductions_from(settings.current).is_empty() {
-                settings.has_announced = true;
-                settings.promised.clear();
-            }
-            settings.current = edited;
-        }
-        let Scheduled { policy, schedule } = settings.current;
-        let interval = hours_between_runs(schedule);
-        was_clock_set_back |= job.hours_late < 0;
+        let policy = policies.entry(id).or_insert(first);
+        *policy = job.applied.unwrap_or(*policy);
         // The extra second keeps two snapshots from having the same time.
-        now += SignedDuration::from_secs((interval + job.hours_late) * 3600 + 1);
+        now += SignedDuration::from_secs(job.hours_later * 3600 + 1);
         let first_revision = original.and_then(|original| revisions[original]).unwrap_or(2);
         let revision = revisions[job.cluster].unwrap_or(first_revision) + job.writes;
         revisions[job.cluster] = Some(revision);
@@ -285,27 +227,19 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         for snapshot in &mut bucket {
             snapshot.decryption = job.keys.try_on(recipients[&snapshot.path]);
         }
-        let lifetime = policy.keep.map(|keep| SignedDuration::from_hours(i64::from(keep) * interval));
-        settings.promised.extend(lifetime.map(|lifetime| (name(&newest).to_owned(), now + lifetime)));
         if job.outcome != JobOutcome::Prunes {
             continue;
         }
-        let outdated = |policy| Retention::of(policy, now).outdated(&catalog(&bucket), name(&newest), &own);
-        let deleted = outdated(policy);
-        let expected = outdated(settings.last_used);
+        let retention = Retention::of(*policy, &[], now);
+        let deleted = retention.outdated(&catalog(&bucket), name(&newest), &own);
         let is_unadopted = matches!(CLUSTERS[job.cluster].origin, Origin::CloneOf(_));
         bucket.retain(|snapshot| !deleted.contains(snapshot));
         let own_left = Vec::from_iter(bucket.iter().filter(|snapshot| savers[&snapshot.path] == id).cloned());
         for snapshot in &deleted {
             assert_eq!(savers[&snapshot.path], id, "another install's snapshot was deleted");
             assert!(!is_unadopted, "a clone deleted a snapshot before it was adopted");
-            assert!(settings.has_announced || expected.contains(snapshot), "no plan announced the deletion");
-            let is_early = settings.promised.get(name(snapshot)).is_some_and(|until| now < *until);
-            assert!(was_clock_set_back || !is_early, "no plan announced that the history gets shorter");
-            assert_expendable(snapshot, &own_left, &newest, Retention::of(policy, now));
+            assert_expendable(snapshot, &own_left, &newest, &retention);
         }
-        settings.last_used = policy;
-        settings.has_announced = false;
     }
 }
 
@@ -315,37 +249,63 @@ proptest! {
     #[test]
     fn retention_never_deletes_a_needed_snapshot_in_random_histories(
         policy in policy(),
-        schedule in schedule(),
         jobs in vec(job(), 1..50),
     ) {
-        run(Scheduled { policy, schedule }, jobs);
+        run(policy, jobs);
     }
 }
 
 #[test]
 fn snapshots_that_fail_to_decrypt_displace_none_and_expire_no_earlier_than_others() {
-    let retention = Retention { keep: Some(2), keep_daily: Some(2), since: None };
+    let retention = Retention { keep: Some(2), keep_daily: Some(2), ..Retention::default() };
     let failed = |hours| StoredSnapshot { decryption: Some(Decryption::Failed), ..snapshot(1, hours) };
     let mut bucket = vec![snapshot(1, 1), snapshot(1, 2), failed(3), failed(25), failed(26)];
-    back_up(&mut bucket, &snapshot(1, 49), retention);
+    back_up(&mut bucket, &snapshot(1, 49), &retention);
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-2", "1-3", "1-25", "1-26", "1-49"]);
-    back_up(&mut bucket, &snapshot(1, 50), retention);
+    back_up(&mut bucket, &snapshot(1, 50), &retention);
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-2", "1-26", "1-49", "1-50"]);
 }
 
 #[test]
 fn keep_daily_keeps_one_snapshot_per_day_and_ignores_days_without_backups() {
     use Reason::{Keep, KeepDaily, OtherHistory};
-    let retention = Retention { keep: Some(2), keep_daily: Some(3), since: None };
+    let retention = Retention { keep: Some(2), keep_daily: Some(3), ..Retention::default() };
     let mut bucket = vec![snapshot(2, 1)];
     for hours in (6..120).step_by(6) {
-        back_up(&mut bucket, &snapshot(1, hours), retention);
+        back_up(&mut bucket, &snapshot(1, hours), &retention);
     }
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["2-1", "1-66", "1-90", "1-108", "1-114"]);
     assert_eq!(
         retention.reasons(&catalog(&bucket), "1-114", &install("a", &[1, 2])),
         [vec![Keep, KeepDaily], vec![Keep], vec![KeepDaily], vec![KeepDaily], vec![OtherHistory]]
     );
-    back_up(&mut bucket, &snapshot(1, 9000), retention);
+    back_up(&mut bucket, &snapshot(1, 9000), &retention);
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["2-1", "1-90", "1-114", "1-9000"]);
+}
+
+#[test]
+fn last_snapshot_that_is_known_to_open_stays_until_a_newer_one_is_decrypted() {
+    let retention = Retention { keep: Some(1), ..Retention::default() };
+    let encrypted = |hours, decryption| StoredSnapshot { decryption: Some(decryption), ..snapshot(1, hours) };
+    let mut bucket = vec![snapshot(1, 1), snapshot(1, 2), encrypted(3, Decryption::NotTested)];
+    back_up(&mut bucket, &encrypted(4, Decryption::NotTested), &retention);
+    assert_eq!(
+        retention.reasons(&catalog(&bucket), "1-4", &install("a", &[1])),
+        [[Reason::Keep], [Reason::KnownToOpen]]
+    );
+    back_up(&mut bucket, &encrypted(5, Decryption::Tested), &retention);
+    assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-5"]);
+}
+
+#[test]
+fn full_pvc_loses_its_oldest_held_snapshot_only_if_none_has_expired() {
+    let catalog = catalog(&[1, 2, 3, 4].map(|hours| snapshot(1, hours)));
+    let deleted = |held_from| {
+        let retention =
+            Retention { keep: Some(1), held: vec![at(held_from)..=at(4)], ..Retention::default() };
+        let snapshots = retention.to_make_room(&catalog, &install("a", &[1]), at(5));
+        Vec::from_iter(snapshots.iter().map(|snapshot| name(snapshot).to_owned()))
+    };
+    assert_eq!(deleted(3), ["1-2", "1-1"]);
+    assert_eq!(deleted(0), ["1-1"]);
 }

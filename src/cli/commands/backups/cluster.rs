@@ -7,11 +7,12 @@ use crate::{
     backup::this_install,
     cli::arguments::Global,
     clients::kubernetes::Reader,
-    desired::desired,
+    desired::{desired, install::holds_in},
     engine::stack_file::StackFile,
     value::{
         install::Install,
         object::{Object, ObjectKey},
+        retention::Hold,
     },
     world::{
         observed::{Lookup, journal::RestoreSource},
@@ -51,6 +52,12 @@ pub async fn snapshots_of_unfinished_run(loaded: &StackFile, global: &Global) ->
         _ => None,
     });
     Some(run.snapshot.iter().map(|saved| saved.path.clone()).chain(restored).collect())
+}
+
+/// Reads the holds that the backup CronJob has. Returns none if the CronJob cannot be read.
+pub async fn holds(loaded: &StackFile, global: &Global) -> Vec<Hold> {
+    let cron_job = object(&loaded.names().backup(), loaded, global).await;
+    cron_job.found().and_then(|cron_job| holds_in(&cron_job.body)).unwrap_or_default()
 }
 
 /// Reads one object.

@@ -2,12 +2,13 @@
 
 use std::path::absolute;
 
-use super::{SnapshotRow, cluster, format_snapshots, retention_of};
+use super::{SnapshotRow, cluster, format_snapshots, policy_of};
 use crate::{
     backup::{
         log::{
             catalog::{Catalog, name},
             needed::{Deleter, Needed},
+            retention::Retention,
         },
         snapshot::StoredSnapshot,
         store::Store,
@@ -103,7 +104,7 @@ impl Selection<'_> {
             Vec::new()
         });
         let now = output.now();
-        let since = retention_of(&loaded.checked.stack, now).and_then(|retention| retention.since);
+        let since = policy_of(&loaded.checked.stack).and_then(|policy| Retention::of(policy, &[], now).since);
         let deleter = Deleter { install: install.as_ref(), since, now };
         let mut names = Vec::new();
         for typed in typed {

@@ -143,6 +143,7 @@ impl LiveWorld {
     /// The test is inconclusive if its pod never starts. `say_waiting` is told what the test is waiting for.
     pub(crate) async fn test_backup(
         &self,
+        must_pass: bool,
         stop: &StopSignal,
         mut say_waiting: impl FnMut(String),
     ) -> Verdict {
@@ -180,7 +181,7 @@ impl LiveWorld {
                 return Verdict::Inconclusive(describe_untested(desired, &why));
             }
         };
-        let failed = why.map(|why| FailedTest { at: self.now(), why });
+        let failed = why.map(|why| FailedTest { at: self.now(), why, has_failed_run: must_pass });
         drop(update_journal(self, |journal| journal.failed_backup_test.clone_from(&failed)).await);
         failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&self.names, &failed)))
     }
@@ -215,7 +216,7 @@ impl LiveWorld {
     /// policies cannot be listed.
     async fn read_egress_hint(&self, error: Option<&str>) -> Option<String> {
         let desired = self.helper_pod_runner().ok()?.desired;
-        let pod = backup_test_pod(&desired.stack, &self.names)?;
+        let pod = backup_test_pod(desired)?;
         let policies = self.reader.network_policies(&self.names.namespace).await.ok()?;
         egress_hint(desired, &pod, policies.found()?, error)
     }
@@ -224,9 +225,10 @@ impl LiveWorld {
     /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
     /// become Ready within `TEST_TIMEOUT` and before `end`.
     async fn try_backup(&self, end: Instant) -> Result<(), Setback> {
-        let Desired { stack, streamer, names, .. } = self.helper_pod_runner()?.desired;
+        let desired = self.helper_pod_runner()?.desired;
+        let Desired { stack, streamer, names, .. } = desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
-        let Some(pod) = backup_test_pod(stack, names) else {
+        let Some(pod) = backup_test_pod(desired) else {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return Ok(self.while_renewing_lock(listed).await?);
         };

@@ -5,10 +5,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{
-        Action, Draft,
-        model::safeguards::{GivenUp, last_applied_settings},
-    },
+    plan::{Action, Draft, model::safeguards::GivenUp},
     value::{
         access::{Auth, Change, ROOT},
         command::Command,
@@ -20,7 +17,7 @@ use crate::{
 
 /// Adds the costs and warnings of disabling or enabling auth.
 pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed) {
-    check_disabling(plan, desired, &observed.live);
+    check_disabling(plan, desired);
     if let Members::Read(etcd_state) = &observed.members
         && let Some(current) = etcd_state.auth.found()
     {
@@ -28,11 +25,9 @@ pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     }
 }
 
-fn check_disabling(plan: &mut Draft, desired: &Desired, live: &Live) {
+fn check_disabling(plan: &mut Draft, desired: &Desired) {
     let Some(step) = step_that_makes(plan, &Change::Disable) else { return };
-    // If only a failed run has enabled auth, reverting that run needs no consent.
-    let had_auth = last_applied_settings(live).is_none_or(|applied| applied.has_auth);
-    let needs_consent = had_auth && !desired.stack.disables_auth;
+    let needs_consent = !desired.stack.disables_auth;
     let mut message = message!(
         "the stack file no longer enables auth: every client with a certificate will be able to read and \
          write everything"
@@ -72,17 +67,7 @@ fn check_enabling(plan: &mut Draft, desired: &Desired, live: &Live, current: &Au
         names = Vec::from_iter(names.iter().map(|name| format!("`{name}`"))).join(", "),
         delete = Message::join(names.iter().map(command), " or ")
     );
-    let needs_consent = !reverts_failed_disabling(live);
-    plan.give_up(GivenUp { safeguard: Safeguard::AuthUsers, step: Some(step), needs_consent, message });
-}
-
-/// Returns true if auth was in force before the last run, and that run has not succeeded.
-fn reverts_failed_disabling(live: &Live) -> bool {
-    let run = live.journal.found().and_then(|journal| journal.run.as_ref());
-    let has_failed = run.is_some_and(|run| {
-        run.settings_before.is_some() || run.finished_at.is_none() && run.resolved_intent.restore.is_none()
-    });
-    has_failed && last_applied_settings(live).is_some_and(|applied| applied.has_auth)
+    plan.give_up(GivenUp { safeguard: Safeguard::AuthUsers, step: Some(step), needs_consent: true, message });
 }
 
 fn step_that_makes(plan: &Draft, wanted: &Change) -> Option<usize> {

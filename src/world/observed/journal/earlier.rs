@@ -24,6 +24,9 @@ pub(crate) const TEMPLATE_ANNOTATION: &str = "etcdctl-stack/template-change";
 /// The annotation on the Lease.
 pub(crate) const FAILED_TEST_ANNOTATION: &str = "etcdctl-stack/backup-test-failed";
 
+/// The field in which a run of an earlier release kept the backup settings that its stack file had not yet replaced.
+pub(crate) const SETTINGS_BEFORE: &str = "settings_before";
+
 /// Separates a summary from its audit record.
 const AUDIT_MARKER: &str = "; audit.v1 ";
 
@@ -37,7 +40,9 @@ pub(crate) fn migrate(mut journal: Journal, data: &Value, beside: &[&Value]) -> 
     journal.accounts.deleted.extend(deleted_users_with_password(&journal));
     if let Some(run) = &mut journal.run {
         run.audit = take_audit(&mut run.summary);
-        run.settings_before = data["settings_before.v1"].as_str().map(serde_json::from_str).transpose()?;
+        if let Some(settings) = data["settings_before.v1"].as_str() {
+            run.unknown.insert(SETTINGS_BEFORE.to_owned(), serde_json::from_str(settings)?);
+        }
     }
     for run in &mut journal.history {
         run.audit = take_audit(&mut run.summary);

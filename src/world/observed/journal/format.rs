@@ -16,6 +16,9 @@ use super::{Journal, earlier};
 /// The format that every run writes.
 pub const FORMAT_VERSION: &str = "2.0";
 
+/// The feature of a journal with holds on backups. A version without it would remove the holds from the CronJob.
+const HOLDS: &str = "holds";
+
 /// The JSON fields that this version does not know, by name.
 pub type UnknownFields = Map<String, Value>;
 
@@ -54,8 +57,11 @@ impl Journal {
             let journal = serde_json::from_value(fields.into()).map_err(damaged)?;
             return earlier::migrate(journal, data, beside).map_err(damaged);
         }
-        // Format 2.0 began without optional features, and this version has added none.
-        if let Some(features) = fields.remove("requires").filter(|features| *features != json!([])) {
+        let mut features = fields.remove("requires").unwrap_or(json!([]));
+        if let Some(features) = features.as_array_mut() {
+            features.retain(|feature| feature != HOLDS);
+        }
+        if features != json!([]) {
             return Err(Unreadable::Newer(format!(
                 "requires {features}, which this version does not support"
             )));
@@ -70,7 +76,8 @@ impl Journal {
             return None;
         }
         let mut journal = json!(self);
-        journal["requires"] = json!([]);
+        let has_holds = self.backups.as_ref().is_some_and(|backups| !backups.holds.is_empty());
+        journal["requires"] = if has_holds { json!([HOLDS]) } else { json!([]) };
         Some(json!({ "format_version": FORMAT_VERSION, "journal": journal.to_string() }))
     }
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ResolvedIntent, UnknownFields};
 use crate::{
-    value::{member::Id, repair::Proofs, safeguard::SafeguardSettings},
+    value::{member::Id, repair::Proofs},
     world::observed::audit::Audit,
 };
 
@@ -55,10 +55,6 @@ pub struct RunRecord {
     /// The text of the applied stack file, which is the baseline for drift detection.
     #[serde(default)]
     pub stack: String,
-    /// The settings of the last `apply` that succeeded, while they differ from those in `stack`. `None` if they are the
-    /// same or unknown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub settings_before: Option<SafeguardSettings>,
     /// The fields that a newer version has added.
     #[serde(flatten)]
     pub unknown: UnknownFields,

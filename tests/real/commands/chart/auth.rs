@@ -1,18 +1,11 @@
 //! Tests Helm upgrades and rollbacks that disable auth or revoke a client.
 
 use super::{CHART, IMAGE, ONE_MEMBER, place, required::wait_for_jobs};
-use crate::harness::{
-    kubernetes::skip_unless_may_break,
-    s3::{SECRET, server, store_keys},
-};
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not() {
-    skip_unless_may_break!("scheduled backups");
-    let server = server();
+fn soak_dropping_auth_needs_a_token_but_the_rollback_of_the_upgrade_that_enabled_it_does_not() {
     let place = place("shop");
-    store_keys(&place, SECRET);
     let helm = |verb: &str, values: &str| {
         let ended =
             place.helm(&format!("{verb} shop {CHART} --set tool.image={IMAGE},{ONE_MEMBER} {values}"));
@@ -31,13 +24,8 @@ fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not()
     helm("upgrade", &format!("--set {token}")).expect(0);
     assert!(!has_auth());
 
-    // The run enables auth, and then its backup test fails.
-    let failing = format!(
-        "--set auth.enabled=true,backup.bucket=s3://missing,backup.endpoint=http://{},backup.image={IMAGE} \
-         --set 'backup.secret=bucket,backup.schedule=0 0 29 2 *'",
-        server.address
-    );
-    helm("upgrade", &failing).expect(1);
+    helm("upgrade", "--set 'auth.enabled=true,tls.users[0].name=api' --set tool.allow.downtime=true")
+        .expect(0);
     assert!(has_auth());
     place.helm("rollback shop 3").expect(0);
     wait_for_jobs(&place);
