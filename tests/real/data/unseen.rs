@@ -61,7 +61,7 @@ fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
         println!("{}", plan.stdout);
         plan
     };
-    says(&plan_for(on_pvc("", &schedule.replace(NEVER, "@hourly"))), &["`backup.schedule`"]);
+    says(&plan_for(on_pvc("", &schedule.replace(NEVER, "@hourly"))), &["--holds"]);
     let hibernation = plan_for(on_pvc("hibernate = true\n[placement]\nautoscaler = true", &schedule));
     says(&hibernation, &["--allow-data-loss data-unseen-0", "PVC `backups` may be lost"]);
     let moved = plan_for(on_pvc("[placement]\nautoscaler = true\nnode_selector.pool = 'new'", &schedule));
