@@ -126,8 +126,12 @@ fn free_text_in_a_stack_file_stays_text() {
 #[test]
 fn keys_and_strings_of_a_production_stack_file_stay_text() {
     let production = include_str!("../releases/530aeec/stacks/production.toml");
-    // The recording must be of the same stack.
-    assert_strings_stay_text(&production.replace("\"etcd-orders\"", "\"etcd-530aeec\""), 17);
+    // The recording must be of the same stack, and `check` refuses the example key.
+    let production = production.replace("\"etcd-orders\"", "\"etcd-530aeec\"").replace(
+        "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+        "age12rygkjpq83pe48zmu82k9vx89hyws50dctlkx0dzffsygvs9dqtsd5ng3g",
+    );
+    assert_strings_stay_text(&production, 17);
 }
 
 #[test]
