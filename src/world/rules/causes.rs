@@ -337,3 +337,46 @@ fn foreign_namespace_in_lookup(text: &str, peer_url: &str) -> Option<String> {
     let (namespace, rest) = after_service.split_once('.')?;
     (rest.starts_with("svc") && namespace != own_namespace).then(|| namespace.to_owned())
 }
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+
+    use super::*;
+    use crate::{value::member_log::lines, world::observed::Event};
+
+    fn pod(phase: &str) -> Pod {
+        Pod { name: "a-0".to_owned(), phase: phase.to_owned(), ip: "10.0.0.7".parse().ok(), ..Pod::default() }
+    }
+
+    #[test]
+    fn logged_error_only_counts_while_it_is_recent() {
+        let at = Timestamp::UNIX_EPOCH;
+        let log = lines(&format!("{at} {}\n", r#"{"level":"warn","msg":"slow fdatasync"}"#), str::to_owned);
+        for (seconds_late, cause) in [(0, Some(Cause::SlowDisk)), (1, None)] {
+            let read_at = Some(at + MAX_ERROR_AGE + SignedDuration::from_secs(seconds_late));
+            let evidence = Evidence { log: Some(log.clone()), read_at, ..Evidence::default() };
+            assert_eq!(find_in_evidence("a-0", &evidence, &[&pod("Running")], ""), cause);
+        }
+    }
+
+    #[test]
+    fn only_a_failed_provisioning_explains_a_pending_pod_at_once() {
+        for (reason, cause) in
+            [("ProvisioningFailed", Some(Cause::ProvisioningFailed)), ("WaitForFirstConsumer", None)]
+        {
+            let pvc = Some("data-a-0".to_owned());
+            let event = Event { pvc, reason: reason.to_owned(), message: String::new(), at: None };
+            let evidence = Evidence { events: vec![event], ..Evidence::default() };
+            assert_eq!(find_in_evidence("a-0", &evidence, &[&pod("Pending")], ""), cause);
+        }
+    }
+
+    #[test]
+    fn network_is_only_blamed_for_a_timeout_to_a_running_pod() {
+        let is_dropped = |text: &str| is_dropped_by_network(text, &[&pod("Running")]);
+        assert!(is_dropped("dial tcp 10.0.0.7:2380: i/o timeout"));
+        assert!(!is_dropped("dial tcp 10.0.0.8:2380: i/o timeout"));
+        assert!(!is_dropped("dial tcp 10.0.0.7:2380: connect: connection refused"));
+    }
+}

@@ -29,3 +29,23 @@ pub fn abandons_restore(journal: &Journal, steps: &[Step]) -> bool {
 pub fn cannot_report_downgrade(status: &Status) -> bool {
     minor_of(&status.version) == "3.5"
 }
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+
+    use super::*;
+    use crate::world::observed::journal::{RestoreSource, Restored, RunRecord};
+
+    #[test]
+    fn plan_without_a_restore_abandons_only_an_unfinished_restore() {
+        let mut run = RunRecord::started(Timestamp::UNIX_EPOCH);
+        let is_abandoned = |run: &RunRecord| {
+            abandons_restore(&Journal { run: Some(run.clone()), ..Journal::default() }, &[Step::snapshot()])
+        };
+        assert!(!is_abandoned(&run));
+        run.resolved_intent.restore =
+            Some(Restored { source: RestoreSource::Survivors, instead_of: None, old_version: None });
+        assert!(is_abandoned(&run));
+    }
+}

@@ -182,3 +182,18 @@ pub(crate) fn is_source_member(answerer: &Answerer, cluster: Id, read: Option<&S
     let member_id = answerer.member_id?;
     Some(read?.members.iter().any(|(id, _)| *id == member_id))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn responder_without_a_cluster_id_is_recognized_by_its_member_id() {
+        let source = SourceState { members: vec![(Id(7), "a".to_owned())], ..SourceState::default() };
+        let is_member = |id: u64| {
+            let responder = Answerer { endpoint: String::new(), member_id: Some(Id(id)), cluster_id: None };
+            is_source_member(&responder, Id(1), Some(&source))
+        };
+        assert_eq!([7, 8].map(is_member), [Some(true), Some(false)]);
+    }
+}

@@ -188,6 +188,7 @@ mod tests {
         }
         for (reason, message) in [
             ("FailedMount", "Unable to attach or mount volumes: timed out waiting for the condition"),
+            ("FailedMount", "MountVolume.SetUp failed for volume \"x\" : secret \"x\" is forbidden"),
             ("FailedAttachVolume", "Multi-Attach error for volume \"pvc-1\""),
         ] {
             assert_eq!(judge(reason, message, 0), Start::Steady);
@@ -207,6 +208,21 @@ mod tests {
         let no_pvc = "0/3 nodes are available: persistentvolumeclaim \"nope\" not found.";
         assert_eq!(failure("Unschedulable", no_pvc), Some(StartFailure::MissingObject));
         assert_eq!(failure("SchedulingGated", ""), None);
+    }
+
+    #[test]
+    fn new_version_has_only_run_in_a_new_pod_that_has_started() {
+        let terms = |changes_version| RollbackTerms {
+            previous_revision: "old".to_owned(),
+            previous_pods: BTreeSet::new(),
+            steps: 1,
+            changes_version,
+            has_autoscaler: false,
+        };
+        let crashed = Pod { restarts: 1, ..pending() };
+        assert!(terms(true).has_run_new_version(&crashed));
+        assert!(!terms(true).has_run_new_version(&pending()));
+        assert!(!terms(false).has_run_new_version(&crashed));
     }
 
     #[test]

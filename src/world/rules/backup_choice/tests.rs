@@ -176,3 +176,48 @@ fn choice_keeps_the_backup_closest_below_its_revision_and_abandons_later_ones() 
     let filled = BackupAssessment::of(&all).fill_in_abandoned_backups(choice(1, 250, None, &[]));
     assert_eq!(filled, choice(1, 250, None, &[("c", 300)]));
 }
+
+#[test]
+fn of_two_backups_with_the_same_data_the_restorable_one_and_then_the_timeline_is_preferred() {
+    let saved = [snapshot("a.db", 100, 10)];
+    let mut logs = [timeline("log", Origin::First, (1, 0), (100, 10))];
+    assert_eq!(heads(&backups(&saved, &logs), None), ["log"]);
+    logs[0].typed = None;
+    assert_eq!(heads(&backups(&saved, &logs), None)[0], "a");
+}
+
+#[test]
+fn timelines_that_share_a_revision_are_not_linked_by_their_times() {
+    let logs = [
+        timeline("first", Origin::First, (1, 0), (100, 10)),
+        timeline("second", Origin::Gap("pruned".to_owned()), (100, 20), (200, 30)),
+    ];
+    assert_eq!(heads(&backups(&[], &logs), None), ["second", "first"]);
+}
+
+#[test]
+fn restore_was_a_rehearsal_only_if_the_old_cluster_has_a_backup_after_the_grace_period() {
+    let restore = choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]);
+    for (seconds_after, was_rehearsal) in [(0, false), (1, true)] {
+        let saved_at =
+            restore.at + lineage::TIMELINE_GRACE_PERIOD + jiff::SignedDuration::from_secs(seconds_after);
+        let later = KnownSnapshot { saved_at, ..snapshot("b.db", 200, 0) };
+        let all = backups(&[snapshot("a.db", 100, 0), later], &[]);
+        assert_eq!(rehearsal::was_rehearsal(&Lineage::of(&all, None), &restore), was_rehearsal);
+    }
+}
+
+#[test]
+fn backup_is_ahead_of_the_members_only_with_a_higher_revision() {
+    let saved = snapshot("a.db", 100, 0);
+    let all = backups(std::slice::from_ref(&saved), &[]);
+    let assessment = BackupAssessment::of(&all);
+    assert!(assessment.candidates_ahead_of(Id(1), 100).is_empty());
+    assert_eq!(assessment.candidates_ahead_of(Id(1), 99), [&saved]);
+}
+
+#[test]
+fn backup_that_is_not_listed_conflicts_with_no_install() {
+    let all = backups(&[], &[]);
+    assert_eq!(BackupAssessment::of(&all).conflicting_installs_reason(&[snapshot("a.db", 100, 0)]), None);
+}

@@ -107,7 +107,7 @@ mod tests {
     }
 
     fn pod(node: &str, pvc: &str, status: Value) -> Object {
-        let volumes = json!([{ "persistentVolumeClaim": { "claimName": pvc } }]);
+        let volumes = json!([{ "emptyDir": {} }, { "persistentVolumeClaim": { "claimName": pvc } }]);
         let body =
             json!({ "metadata": {}, "spec": { "nodeName": node, "volumes": volumes }, "status": status });
         Object { key: ObjectKey::new(Kind::Pod, "etcd", &format!("on-{node}")), body }
