@@ -135,7 +135,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     }
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(plan, desired, observed, &roster, now);
-    wrong_volumes::check(plan, &desired.names, &roster);
+    wrong_volumes::check(plan, desired, &observed.live, &roster);
     restore::rebuild::add_findings(plan, desired, &observed.live);
     super::failed_start::add_advice(plan, desired, &observed.live, &roster, now);
     if let Some(warning) = super::rollback::repeated_failure_warning(plan, desired, &observed.live) {

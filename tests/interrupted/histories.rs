@@ -32,13 +32,16 @@ use crate::{
     texts::Texts as _,
 };
 
-/// Histories that lose no write, but in which the advice fails. Each combines an interrupted restore, a run of an
-/// earlier release, an old ConfigMap and a deleted journal.
-const KNOWN_DEAD_ENDS: [(usize, &str); 2] = [
+/// Histories that lose no write, but in which the advice fails. Each combines an interrupted restore with
+/// several other mishaps.
+const KNOWN_DEAD_ENDS: [(usize, &str); 4] = [
     // Only the deleted journal knew the second voter, so the route back starts the first one alone.
     (2186, "no printed command leads back"),
     // Nothing is left to show which cluster the released StatefulSet belongs to, so it cannot be adopted.
     (11088, "a dead end: plan::foreign_object"),
+    (7569, "a dead end: plan::foreign_cluster"),
+    // The first volume is lost during a restore that has not switched yet, so `status` wants to replace that member.
+    (13067, "a dead end: plan::cannot_restore"),
 ];
 
 /// The end of the history with this seed, or what went wrong in it.

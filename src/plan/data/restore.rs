@@ -112,8 +112,16 @@ pub fn resolve(
             reissue,
             ..ResolvedIntent::default()
         };
+    } else if resolved_intent.owes_rebuild() {
+        // The run could never finish, because its second phase needs running members.
+        blocked.extend(block_if_hibernating(desired));
     }
     blocked
+}
+
+fn block_if_hibernating(desired: &Desired) -> Option<Blocked> {
+    let help = "first remove `cluster.hibernate` from the stack file";
+    desired.stack.hibernate.then(|| cannot_restore("the cluster is set to hibernate", help))
 }
 
 /// Returns the restore requested by the command line or by an unfinished run, and any problems that block it.
@@ -423,10 +431,7 @@ pub fn check_restore_preconditions(context: PlanContext<'_>, recreate: bool) -> 
         let help = "first run `apply` without `--restore` to recreate the StatefulSet";
         blocked.push(cannot_restore(format!("`{set}` does not exist, but its pods are running"), help));
     }
-    if desired.stack.hibernate {
-        let help = "first remove `cluster.hibernate` from the stack file";
-        blocked.push(cannot_restore("the cluster is set to hibernate", help));
-    }
+    blocked.extend(block_if_hibernating(desired));
     if adopt_cluster::starts_adoption(context) {
         blocked.push(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",

@@ -1,18 +1,29 @@
 //! Restricts plans while a member's volume may hold the data of another member or cluster (an `IdentityMismatch`).
 
 use crate::{
-    desired::Names,
+    desired::Desired,
     plan::{Blocked, Code, Draft, WarningCode},
     value::{command::Command, message::message},
     world::{
-        observed::{IdentityMismatch, journal::Restored},
+        observed::{IdentityMismatch, Journal, Live, journal::Restored},
         roster::{MemberFacts, Roster},
     },
 };
 
 /// Blocks the plan unless it replaces each affected member, restores the cluster or destroys or releases the stack.
 /// Otherwise a restart could let such a member serve the wrong data again.
-pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
+pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, roster: &Roster<'_>) {
+    let names = &desired.names;
+    let status = Command::tool("status");
+    // `status` suggests no repair for a stack that is meant to have no members.
+    let help = if desired.stack.hibernate {
+        message!(
+            "first remove `cluster.hibernate` from the stack file. Then {status} says what to do",
+            status
+        )
+    } else {
+        message!("{status} says what to do", status)
+    };
     let resolved_intent = &plan.resolved_intent;
     let mut reasons = Vec::new();
     for member in roster.members() {
@@ -33,11 +44,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
             && resolved_intent.end.is_none()
             && !resolved_intent.replace.contains_key(&member.name)
         {
-            reasons.push(Blocked::because(
-                Code::OtherCluster,
-                what,
-                message!("{status} says what to do", status = Command::tool("status")),
-            ));
+            reasons.push(Blocked::because(Code::OtherCluster, what, help.clone()));
         } else if member.pvc.is_some_and(|pvc| plan.grants().deleted_pvcs().contains(&pvc.name)) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
@@ -61,8 +68,15 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
             .members()
             .filter_map(MemberFacts::identity_mismatch)
             .all(|mismatch| *mismatch == IdentityMismatch::Unseen);
-    if may_all_be_empty {
-        reasons.append(&mut plan.blocked);
+    if !may_all_be_empty {
+        plan.blocked.clear();
     }
-    plan.blocked = reasons;
+    // During an unfinished `destroy` or `release`, `status` only repeats the first reason, so another one must lead.
+    let is_ending = live
+        .journal
+        .found()
+        .and_then(Journal::unfinished)
+        .is_some_and(|run| run.resolved_intent.end.is_some());
+    let position = if is_ending { plan.blocked.len() } else { 0 };
+    plan.blocked.splice(position..position, reasons);
 }

@@ -199,6 +199,10 @@ impl Person {
                 return Ok(Some(code.clone()));
             } else if help.contains("`--skip-snapshot`") && !intent.skip_snapshot && self.dice.percent(50) {
                 intent.skip_snapshot = true;
+            } else if help.contains("from the stack file. Then `etcdctl-stack status")
+                && self.reverts_the_file()
+            {
+                return Ok(None);
             } else if must_abandon(&help, &intent) {
                 intent.abandon = true;
             } else if help.starts_with("if the PVC is empty, delete it") {

@@ -138,6 +138,8 @@ pub struct Person {
     pub printed: String,
     /// Whether a release has said that it cannot be taken back, and was applied all the same.
     pub has_released_half_a_stack: bool,
+    /// Without its journal, an interrupted `destroy` looks like a lost stack.
+    has_deleted_journal: bool,
     /// What has happened, for whoever reads a failure.
     pub diary: Vec<String>,
 }
@@ -203,6 +205,7 @@ impl Person {
             earlier_files: Vec::new(),
             printed: String::new(),
             has_released_half_a_stack: false,
+            has_deleted_journal: false,
             diary,
         }
     }
@@ -287,6 +290,7 @@ impl Person {
             Adopt => return Some(Intent { adopt: self.released(), ..none }),
             DeleteJournal => {
                 self.world.by_hand(|state| state.journal = None);
+                self.has_deleted_journal = true;
                 return None;
             }
             AsAdvised => return self.one_printed_command(),
@@ -428,6 +432,7 @@ impl Person {
             self.diary.push(format!("  {:?}", self.hazards));
         }
         self.has_changed_data |= intent.restore.is_some();
+        self.has_changed_data |= self.has_deleted_journal && plan.replaces_lost_cluster();
         if plan.needs().rollback && !self.has_changed_data {
             return Err("`--allow-rollback` is needed without a restore, a recovery or a move".to_owned());
         }
