@@ -33,6 +33,8 @@ rules:
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, patch, delete] }
   # create: a dry-run of the next pod, or the pod for a restore or drill. delete: restarts a member.
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
+  # Only needed by `--restore previous`, to see whether the members have shut down cleanly.
+  - { apiGroups: [""], resources: [pods], verbs: [watch] }
   # Connects to members. Together with the Secrets, this is root on every etcd cluster in the namespace.
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
   # The lock that prevents concurrent runs.

@@ -36,6 +36,7 @@ pub mod snapshot;
 pub(crate) mod store;
 mod stream;
 pub(crate) mod this_install;
+mod to_bucket;
 pub mod usage;
 
 use std::{path::Path, time::Duration};
@@ -309,8 +310,8 @@ impl BackupSource<'_> {
     /// Records next to a new local snapshot that it belongs to this install and this Kubernetes cluster.
     pub(crate) async fn mark_local_snapshot(&self, file: &Path) -> Result<(), snapshot::Error> {
         snapshot::marks::record(file, &this_install::read(&self.reader, self.desired).await)?;
-        match self.reader.cluster_uid().await {
-            Some(uid) => snapshot::marks::record_kubernetes_cluster(file, &uid),
+        match self.reader.kubernetes_cluster().await {
+            Some(cluster) => snapshot::marks::record_kubernetes_cluster(file, &cluster),
             None => Ok(()),
         }
     }

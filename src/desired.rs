@@ -55,7 +55,7 @@ pub(crate) use jobs::backup::{
 pub use jobs::disk::with_disk;
 pub(crate) use jobs::disk::{DISK, clear_disk_request, disk_request_and_limit};
 pub use jobs::drill::{COPY_PORT, drill_pod};
-pub(crate) use jobs::read::{volume_reader_key, volume_reader_pod};
+pub(crate) use jobs::read::{listed_data_dirs, volume_lister_pod, volume_reader_key, volume_reader_pod};
 pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
 pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions, restore_pod_uid};

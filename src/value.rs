@@ -16,6 +16,7 @@ pub(crate) mod install;
 pub mod intent;
 pub mod key;
 pub mod key_restore;
+pub mod kubernetes_cluster;
 pub mod limit;
 pub mod member;
 pub mod member_log;

@@ -442,6 +442,8 @@ const WORLD_READS: &[&str] = &[
     "now",
     "object",
     "pod",
+    "pod_list_version",
+    "pods_deleted_since",
     "pvc",
     "read_source",
     "secret",

@@ -48,7 +48,7 @@ impl BackupSource<'_> {
     }
 
     /// Saves a snapshot using a pod named `key`. Returns [`Error::NeedsHelp`] if the pod did not get the snapshot.
-    pub(crate) async fn save_by_pod(
+    pub(super) async fn save_by_pod(
         &self,
         key: ObjectKey,
         saving: Saving,
@@ -69,13 +69,19 @@ impl BackupSource<'_> {
         self.run_pod(PodRun { task, pod, unsent: None, time }, reported).await
     }
 
-    /// Runs a pod that transfers no snapshot, and waits for it to succeed.
-    pub(crate) async fn run_pod_to_completion(&self, pod: &Object, time: Duration) -> Result<(), Error> {
-        self.run_pod(PodRun { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
+    /// Runs a pod that transfers no snapshot, and returns it once it has finished `task`.
+    pub(crate) async fn run_pod_to_completion(
+        &self,
+        pod: &Object,
+        task: Task,
+        time: Duration,
+    ) -> Result<Object, Error> {
+        self.run_pod(PodRun { task, pod, unsent: None, time }, async |finished| Ok(Some(finished.clone())))
+            .await
     }
 
     /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
-    pub(crate) async fn upload_through_pod(
+    pub(super) async fn upload_through_pod(
         &self,
         saved: &SavedSnapshot,
         time: Duration,

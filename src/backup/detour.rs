@@ -30,9 +30,10 @@ pub struct Detour {
 }
 
 impl Detour {
-    /// Starts with every possible carrier. A pod needs `backup.image`, and only a pod can write to a PVC.
+    /// Starts with every possible carrier. A pod needs `backup.image`, and only a pod can write to a PVC. With
+    /// `Fallback::Upload`, no pod is a carrier, because it would not upload the snapshot's proof.
     pub fn new(stack: &Stack, fallback: Fallback) -> Self {
-        let pod = stack.bucket_for_pods().map(|_| Carrier::Pod);
+        let pod = stack.bucket_for_pods().filter(|_| fallback != Fallback::Upload).map(|_| Carrier::Pod);
         let machine = stack.backup_pvc_name().is_none().then_some(Carrier::Machine);
         let carriers = pod.into_iter().chain(machine).collect();
         Detour { carriers, fallback, reasons: Vec::new(), local_only: Vec::new() }
@@ -40,21 +41,21 @@ impl Detour {
 
     /// Records that a pod could not get the snapshot from a member. An upload pod could fail too, and only after a long
     /// wait. `first`, the carrier to try first, should therefore be this machine if it has credentials.
-    pub fn after_download_failure(mut self, why: &str, first: Carrier) -> Self {
+    pub fn record_download_failure(&mut self, why: &str, first: Carrier) {
         self.reasons.push(format!("a pod could not download the snapshot from a member: {why}").into());
         if first == Carrier::Machine {
             self.carriers.reverse();
         }
-        self
     }
 
-    /// Records that a pod ran but could not store the snapshot. If this is the first failure, it disables the fallback
-    /// to the local directory: a run should stop if the bucket rejects backups.
-    pub fn record_pod_upload_failure(&mut self, why: &str) {
-        if self.reasons.is_empty() && self.fallback == Fallback::KeepLocal {
-            self.fallback = Fallback::Stop;
-        }
-        self.record_failure(Carrier::Pod, why);
+    /// Whether a run saves the snapshot, as opposed to `backup`.
+    pub fn is_for_run(&self) -> bool {
+        self.fallback != Fallback::Upload
+    }
+
+    /// Whether every carrier has failed, and a local snapshot is not enough.
+    pub fn is_dead_end(&self) -> bool {
+        self.carriers.is_empty() && self.fallback != Fallback::KeepLocal
     }
 
     /// The carrier to try.
@@ -71,13 +72,19 @@ impl Detour {
         });
     }
 
+    /// Rules out the remaining carriers without trying them.
+    pub fn give_up(&mut self, why: Message) {
+        if self.carriers.drain(..).count() > 0 {
+            self.reasons.push(why);
+        }
+    }
+
     /// Returns the error that stops the run, if every carrier has failed and a local snapshot is not enough.
     pub fn fatal_error(&self) -> Option<Message> {
         let caveat = match self.fallback {
-            _ if self.next_carrier().is_some() => return None,
-            Fallback::KeepLocal | Fallback::Upload => return None,
-            Fallback::Stop => "",
-            Fallback::StopOnCiRunner => ". Choose a folder that is not deleted together with this CI runner",
+            _ if !self.is_dead_end() => return None,
+            Fallback::KeepLocal | Fallback::Upload | Fallback::Stop => "",
+            Fallback::StopAsFolderVanishes => ". Choose a folder that outlasts this run",
             Fallback::StopAtRisk => {
                 ". Saving locally also needs `--allow-data-loss`, because an autoscaler may remove the \
                  nodes that hold the members' data"
@@ -100,8 +107,7 @@ impl Detour {
         (!self.local_only.is_empty()).then(|| {
             message!(
                 "the snapshot is stored only on this machine, in {paths}, because the upload to the bucket \
-                 failed: {failures}. Copy the snapshot elsewhere if this machine is temporary. To make \
-                 future runs stop when the upload fails, pass `--strict-snapshot`",
+                 failed: {failures}. Copy the snapshot elsewhere if this machine is temporary",
                 paths = self.local_only.join(" and "),
                 failures = self.describe_failures()
             )
@@ -121,6 +127,13 @@ mod tests {
     fn detour(place: &str, fallback: Fallback) -> Detour {
         let text = format!("[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\n{place}\nimage = 'tool:1'");
         Detour::new(&crate::stack::parse_and_check("a.toml", &text).unwrap().stack, fallback)
+    }
+
+    impl Detour {
+        fn after_download_failure(mut self, why: &str, first: Carrier) -> Self {
+            self.record_download_failure(why, first);
+            self
+        }
     }
 
     fn to_bucket(fallback: Fallback) -> Detour {
@@ -150,24 +163,12 @@ mod tests {
     fn without_an_image_only_this_machine_uploads_and_its_failure_stops_a_run_on_a_ci_runner() {
         let text = "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://backups'";
         let stack = crate::stack::parse_and_check("a.toml", text).unwrap().stack;
-        for (fallback, stops) in [(Fallback::KeepLocal, false), (Fallback::StopOnCiRunner, true)] {
+        for (fallback, stops) in [(Fallback::KeepLocal, false), (Fallback::StopAsFolderVanishes, true)] {
             let mut detour = Detour::new(&stack, fallback);
             assert_eq!(detour.carriers, [Machine]);
             detour.record_failure(Machine, "denied");
             assert_eq!(detour.fatal_error().is_some(), stops);
         }
-    }
-
-    #[test]
-    fn failed_upload_by_the_planned_pod_disables_the_local_fallback() {
-        let stops = |mut detour: Detour| {
-            detour.record_pod_upload_failure("denied");
-            assert_eq!((detour.next_carrier(), detour.fatal_error()), (Some(Machine), None));
-            detour.record_failure(Machine, "no keys");
-            detour.fatal_error().is_some()
-        };
-        assert!(stops(to_bucket(Fallback::KeepLocal)));
-        assert!(!stops(to_bucket(Fallback::KeepLocal).after_download_failure("refused", Carrier::Pod)));
     }
 
     #[test]

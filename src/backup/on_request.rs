@@ -10,6 +10,7 @@ use jiff::Timestamp;
 use super::{
     Backup, BackupFailure, BackupSource, Drill, Error, RestoredState,
     bucket::{Described, require_safe_for_snapshots},
+    detour::Detour,
     failure,
     log::build,
     snapshot::{self, encrypted, scratch},
@@ -70,14 +71,13 @@ impl<'a> Work<'a> {
         {
             require_safe_for_snapshots(backup)?;
         }
-        if let Route::ByPod(_) = route {
+        if let Route::ByPod(fallback) = route {
             let names = &self.source.desired.names;
             let saving = self.source.snapshot_pod_parameters(observed, is_proven)?;
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
             self.pod = Some(key.clone());
-            let stored = self.source.save_by_pod(key, saving, self.time).await;
-            let is_on_pvc = self.source.desired.stack.backup_pvc_name().is_some();
-            let stored = if is_on_pvc { stored.map(Some) } else { fall_back_to_local(stored) };
+            let mut detour = Detour::new(&self.source.desired.stack, fallback);
+            let stored = self.source.save_by_pod_or_detour(key, saving, self.time, &mut detour).await;
             if let Some(stored) = stored.map_err(BackupFailure::InPod)? {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
@@ -213,14 +213,19 @@ impl<'a> Work<'a> {
         let Some(pod) = fetching(&pod, stack, &location.to_string(), &sha256) else {
             return Ok(None);
         };
-        let restored =
-            self.source.run_drill_in_pod(&pod, None, None, self.time).await.map_err(|error| match error {
-                // The pod's ServiceAccount may not exist.
-                Error::Cluster(_) if !error.is_disk_request_rejected() => Error::NeedsHelp(error.to_string()),
-                other => other,
-            });
-        let Some(RestoredState { revision, .. }) = fall_back_to_local(restored)? else { return Ok(None) };
-        Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
+        let why = match self.source.run_drill_in_pod(&pod, None, None, self.time).await {
+            Ok(RestoredState { revision, .. }) => {
+                return Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }));
+            }
+            Err(Error::NeedsHelp(why)) => why,
+            // The pod's ServiceAccount may not exist.
+            Err(error @ Error::Cluster(_)) if !error.is_disk_request_rejected() => error.to_string(),
+            Err(error) => return Err(error.into()),
+        };
+        report(Update::Note(format!(
+            "the snapshot goes through this machine, because no pod can read it: {why}"
+        )));
+        Ok(None)
     }
 
     fn drill_pod(&mut self) -> Object {
@@ -240,13 +245,4 @@ impl<'a> Work<'a> {
             .map(|()| now)
             .map_err(|reason| BackupFailure::ProofNotWritten { file: file.to_owned(), reason })
     }
-}
-
-/// Turns [`Error::NeedsHelp`] into a note and `None`, which means that this machine has to do the transfer.
-fn fall_back_to_local<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
-    let Err(Error::NeedsHelp(why)) = done else { return done.map(Some) };
-    report(Update::Note(format!(
-        "the snapshot cannot be transferred by a pod, so it goes through this machine: {why}"
-    )));
-    Ok(None)
 }

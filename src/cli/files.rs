@@ -3,6 +3,7 @@
 pub mod applied;
 pub mod destination;
 pub mod directories;
+mod lifetime;
 pub mod plan_file;
 pub mod recording;
 pub mod release;

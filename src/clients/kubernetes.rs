@@ -17,6 +17,7 @@ mod clock;
 mod connect;
 mod content;
 mod credentials;
+mod deleted_pods;
 mod disk_waits;
 mod dry_run;
 mod error;

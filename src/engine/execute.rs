@@ -51,6 +51,7 @@ mod ask_members;
 mod awaited;
 mod cas;
 mod change_auth;
+mod clean_stop;
 mod delete_data;
 mod delete_object;
 mod deliver;

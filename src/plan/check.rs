@@ -273,7 +273,7 @@ fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     };
     let pvcs = observed.live.pvcs.found().map_or(0, Vec::len);
     let new = usize::from(desired.stack.members).saturating_sub(pvcs);
-    let free = placement::count_free_volumes(desired, volumes);
+    let free = placement::count_free_volumes(desired, &observed.live, volumes);
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));

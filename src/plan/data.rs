@@ -21,6 +21,7 @@ pub mod missing_keys;
 pub mod move_in;
 pub mod nothing_to_start;
 pub mod reconcile;
+pub mod released_volumes;
 pub mod restore;
 pub mod retention;
 pub mod served;

@@ -12,13 +12,16 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    stack::{Cloud, Stack},
+    stack::{Cloud, Stack, helm::Release},
     value::{
         message::{Message, message},
         quantity::Quantity,
         route::{Fallback, Route, Saver, SnapshotDirOrigin},
     },
-    world::observed::{Live, Members, Observed},
+    world::{
+        observed::{Live, Members, Observed},
+        roster::Roster,
+    },
 };
 
 /// Where a run on this machine saves its snapshot.
@@ -37,7 +40,7 @@ pub struct Destination {
 }
 
 /// How long a local directory lasts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Lifetime {
     /// Nothing suggests that the directory will be deleted.
     #[default]
@@ -46,6 +49,25 @@ pub enum Lifetime {
     Temporary,
     /// The directory is the default one on a CI runner.
     CiRunner,
+    /// The directory is the default one, inside a container.
+    Container,
+    /// The directory is in the pod of a Job of the Helm chart.
+    HelmJob,
+    /// The directory is on this PVC, which a Job of the Helm chart has mounted.
+    OnPvc(String),
+}
+
+impl Lifetime {
+    /// Says when the directory is deleted, as a clause to put after its name. `None` if the directory lasts.
+    fn describe_end(&self) -> Option<&'static str> {
+        match self {
+            Lifetime::Persistent | Lifetime::OnPvc(_) => None,
+            Lifetime::Temporary => Some("is in a temporary folder"),
+            Lifetime::CiRunner => Some("is deleted together with this CI runner"),
+            Lifetime::Container => Some("is deleted together with this container"),
+            Lifetime::HelmJob => Some("is deleted together with the Job"),
+        }
+    }
 }
 
 /// What keeps a machine from saving a snapshot.
@@ -82,18 +104,43 @@ pub enum Database {
 }
 
 impl Destination {
+    /// Returns the destination of the Job that applies a Helm release. A preview of the release describes that
+    /// destination too, instead of this machine's.
+    pub(super) fn for_helm_job(&self, release: &Release, stack: &Stack) -> Destination {
+        let lifetime = match release.settings.as_ref().and_then(|settings| settings.snapshot_pvc.as_deref()) {
+            _ if stack.backup.is_some() => Lifetime::HelmJob,
+            Some("") => Lifetime::HelmJob,
+            Some(pvc) => Lifetime::OnPvc(pvc.to_owned()),
+            None => return self.clone(),
+        };
+        let from =
+            if stack.backup.is_some() { SnapshotDirOrigin::Default } else { SnapshotDirOrigin::Variable };
+        Destination { from, lifetime, is_strict: true, ..self.clone() }
+    }
+
     /// Returns the route of the plan's snapshots.
     pub fn route(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> Route {
         let fallback = if plan.relies_on_bucket() {
             Fallback::StopAtRisk
         } else if self.is_snapshot_dir_too_short_lived(plan, desired, observed) {
-            Fallback::StopOnCiRunner
+            Fallback::StopAsFolderVanishes
         } else if self.is_strict_for(plan, desired, observed) {
             Fallback::Stop
         } else {
             Fallback::KeepLocal
         };
-        desired.stack.snapshot_route(Saver::Run(self.from, fallback))
+        let route = desired.stack.snapshot_route(Saver::Run(self.from, fallback));
+        let can_wait = route != Route::Local
+            && fallback == Fallback::KeepLocal
+            && self.has_usable_dir()
+            && restores_during_outage(plan, desired, observed)
+            && !has_vanishing_data(desired, &observed.live);
+        if can_wait { Route::AfterOutage } else { route }
+    }
+
+    fn has_usable_dir(&self) -> bool {
+        self.snapshot_dir.is_some()
+            && self.obstacles.as_ref().is_none_or(|obstacles| obstacles.snapshot_dir.is_none())
     }
 
     /// Returns true if only this machine can upload the plan's snapshot, and the run stops if that fails.
@@ -105,15 +152,18 @@ impl Destination {
     }
 
     /// Returns true if `--strict-snapshot` applies to this plan. Without `backup.image`, the upload needs this machine's
-    /// credentials, which a workflow must not need for an ordinary scale-down.
+    /// credentials, which a workflow must not need for an ordinary scale-down. Every pipeline passes the flag, so it
+    /// must not prolong an outage either.
     fn is_strict_for(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
         self.is_strict
+            && !restores_during_outage(plan, desired, observed)
             && (desired.stack.bucket_for_pods().is_some() || needs_lasting_snapshot(plan, desired, observed))
     }
 
     /// Returns true if a snapshot in the folder does not count as saved for this plan.
     fn is_snapshot_dir_too_short_lived(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
-        self.lifetime == Lifetime::CiRunner
+        self.from == SnapshotDirOrigin::Default
+            && self.lifetime.describe_end().is_some()
             && needs_lasting_snapshot(plan, desired, observed)
             && !resumes_with_stopped_members(plan, desired, &observed.live)
     }
@@ -134,7 +184,7 @@ impl Destination {
             && let Some(dir) = &self.snapshot_dir
             && self.is_snapshot_dir_too_short_lived(plan, desired, observed)
         {
-            return self.refuse_snapshot_dir_on_ci_runner(plan, dir, intent);
+            return self.refuse_short_lived_dir(plan, dir, intent);
         }
         if let Some(place) = self.describe(route, &desired.stack) {
             let message = format!("the snapshot will be saved to {place}");
@@ -145,17 +195,18 @@ impl Destination {
         }
     }
 
-    /// Blocks a run whose snapshot would be deleted with the runner. A plan that is only shown gets a warning instead,
+    /// Blocks a run whose snapshot would be deleted with its folder. A plan that is only shown gets a warning instead,
     /// because another machine may apply it.
-    fn refuse_snapshot_dir_on_ci_runner(&self, plan: &mut Draft, dir: &Path, intent: &Intent) {
+    fn refuse_short_lived_dir(&self, plan: &mut Draft, dir: &Path, intent: &Intent) {
         let reason = format!(
-            "the snapshot would be saved only to `{}`, which is deleted together with this CI runner",
-            dir.display()
+            "the snapshot would be saved only to `{}`, which {}",
+            dir.display(),
+            self.lifetime.describe_end().unwrap_or_default()
         );
         let keep = "set `backup.bucket` and `backup.image`, or choose a persistent folder with `--snapshot-dir` or \
              ESTACK_SNAPSHOT_DIR";
         if self.obstacles.is_none() {
-            let message = format!("{reason}. A run on such a runner is blocked unless you {keep}");
+            let message = format!("{reason}. A run on this machine is blocked unless you {keep}");
             return plan.warnings.push(WarningCode::SnapshotDestination.warning(message));
         }
         // A recovery restores the snapshot that it saves, so it cannot skip the snapshot.
@@ -171,17 +222,25 @@ impl Destination {
     /// Completes the sentence "the snapshot will be saved to". Returns `None` if there is no such place.
     fn describe(&self, route: Route, stack: &Stack) -> Option<String> {
         let dir = self.snapshot_dir.as_ref().map(|dir| dir.display());
-        let fate = match self.lifetime {
-            Lifetime::Persistent => " on the machine that applies this plan",
-            Lifetime::Temporary => ", a temporary folder",
-            Lifetime::CiRunner => ", which is deleted together with this CI runner",
+        let fate = match self.lifetime.describe_end() {
+            None => " on the machine that applies this plan".to_owned(),
+            Some(end) => format!(", which {end}"),
         };
         let bucket = stack.backup.as_ref().map_or_default(|backup| backup.bucket.to_string());
         let local = if stack.may_keep_plain_snapshot(route) { "a local" } else { "an encrypted local" };
         Some(match (route, dir) {
+            (Route::AfterOutage, Some(dir)) => {
+                format!("`{dir}`{fate}, and copied to `{bucket}` once the members are back")
+            }
+            (Route::Local, _) if let Lifetime::OnPvc(pvc) = &self.lifetime => format!("PVC `{pvc}`"),
+            (Route::Local, _) if self.lifetime == Lifetime::HelmJob => {
+                "the Job's pod, so it is deleted with the \
+                Job. To keep it, set `tool.snapshots.size` or `backup.bucket`"
+                    .to_owned()
+            }
             (Route::ByPod(Fallback::KeepLocal) | Route::ThroughHere(Fallback::KeepLocal), Some(dir)) => {
                 format!(
-                    "`{bucket}`. If that fails, the run may continue with {local} snapshot in \
+                    "`{bucket}`. If that fails, the run continues with {local} snapshot in \
                  `{dir}`{fate}. Pass `--strict-snapshot` to stop the run instead"
                 )
             }
@@ -252,9 +311,10 @@ impl Destination {
         let is_in_snapshot_dir =
             self.snapshot_dir.as_ref().is_some_and(|dir| Path::new(&path).starts_with(dir));
         if is_in_snapshot_dir && self.is_snapshot_dir_too_short_lived(plan, desired, observed) {
-            let reason = format!("the snapshot `{path}` is deleted together with this CI runner");
+            let reason =
+                format!("the snapshot `{path}` {}", self.lifetime.describe_end().unwrap_or_default());
             let help = message!(
-                "if this runner keeps its disk, name the snapshot's folder with `--snapshot-dir` or \
+                "if that folder does last, name it with `--snapshot-dir` or \
                  ESTACK_SNAPSHOT_DIR. Otherwise copy the snapshot to persistent storage, and run {skip}",
                 skip = command_without_snapshot(intent)
             );
@@ -287,6 +347,17 @@ fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) 
     let has_other_version = !desired.later_versions.is_empty()
         || versions.iter().any(|version| *version != desired.stack.version);
     !plan.grants().deleted_pvcs().is_empty() || (has_other_version && plan.resolved_intent.end.is_none())
+}
+
+/// Returns true if the plan saves the members' data while they cannot serve clients, and leaves that data on its PVCs.
+fn restores_during_outage(plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+    let is_down = || plan.resolved_intent.is_rebuild() || !Roster::of(&desired.names, observed).has_quorum();
+    plan.resolved_intent.restore.is_some() && plan.grants().deleted_pvcs().is_empty() && is_down()
+}
+
+/// Returns true if some member's data will be gone once its pod has stopped.
+fn has_vanishing_data(desired: &Desired, live: &Live) -> bool {
+    desired.names.data_in_pods || live.pvcs.found().into_iter().flatten().any(|pvc| pvc.terminating)
 }
 
 /// Returns true if the plan resumes a run that has already stopped the members. Blocking such a plan would only prolong

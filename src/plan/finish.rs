@@ -14,11 +14,11 @@ use super::{
     make::{self, Drafted},
     new_defaults, offline,
     ownership::renamed_stack,
-    rollback,
+    rollback, vanished,
 };
 use crate::{
     desired::Desired,
-    stack::Checked,
+    stack::{Checked, helm::Release},
     value::command::Target,
     world::observed::{Observed, Snapshots, guard::Counted},
 };
@@ -128,6 +128,7 @@ fn add_live_findings(
     if let Some(file) = file {
         helm::block_repeated_attempt(plan, file.path, file.text, desired, live, now);
         helm::rollback::exempt(plan, file, live, now);
+        vanished::check_helm_release(plan, file.text, live);
     }
     plan.rollback = rollback::promise(plan, desired, live);
     let Some(file) = file else { return };
@@ -154,7 +155,10 @@ fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInpu
         plan.warnings.extend(warning);
     }
     if let Some(destination) = &caller.destination {
-        destination.check(plan, desired, observed, intent);
+        let release =
+            file.filter(|file| helm::is_helm_release_file(file.path)).and_then(|file| Release::of(file.text));
+        let of_job = release.map(|release| destination.for_helm_job(&release, &desired.stack));
+        of_job.as_ref().unwrap_or(destination).check(plan, desired, observed, intent);
     }
     if let Some(pvc) = &caller.chart_pvc {
         pvc.block_if_full(plan, &observed.members);

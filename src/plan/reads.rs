@@ -53,8 +53,8 @@ pub(crate) enum Read {
     SavedSnapshotThoroughly,
     /// The other contents of the namespace, when destroying a stack.
     Neighbours,
-    /// The adopted stacks in the same namespace, when creating a stack.
-    AdoptedStacks,
+    /// The files of the other stacks in the same namespace, when creating a stack.
+    OtherStacks,
     /// The Events of members whose pod is missing or not Ready, or whose etcd was recently stopped.
     Setbacks,
     /// The data for checking a change: permissions, StorageClasses, nodes, quotas and earlier pod templates.
@@ -71,6 +71,8 @@ pub(crate) enum Read {
     Nodes,
     /// The volumes that PVCs could be bound to.
     Volumes,
+    /// The retained volumes that have lost their PVC in this namespace.
+    ReleasedVolumes,
     /// Whether the guard may list nodes, volumes and StorageClasses.
     WholeGuardView,
     /// The obstacles that the running guard reports.
@@ -148,7 +150,7 @@ pub(crate) const PLAN: &[Read] = &[
     PreviousOwner,
     SavedSnapshot,
     Neighbours,
-    AdoptedStacks,
+    OtherStacks,
     Setbacks,
     Auth,
     Evidence,
@@ -189,7 +191,7 @@ pub(crate) fn reads_due_at(
         Budgets => intent.end.is_none(),
         GuardJournalFormat => migration::image_of_remaining_guard(desired, live, intent).is_some(),
         Neighbours => intent.end == Some(Ending::Destroy),
-        AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
+        OtherStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
             let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
                 || intent.unfinished_run(live).is_some_and(|run| run.resolved_intent.chooses_data_to_keep())
@@ -261,6 +263,7 @@ pub(crate) fn missing_reads(
         ),
         (BackupVolume, may_rely_on_pvc || check::backup_volume::applies_to(plan, desired, intent)),
         (Snapshots, depends_on_snapshots),
+        (ReleasedVolumes, depends_on_snapshots || live.backup_pvc == Fetched::Absent),
         (BackupKeys, encryption::depends_on_private_keys(plan, desired, &observed.live, intent)),
     ]);
     let has_applications = !desired.application_namespaces().is_empty();

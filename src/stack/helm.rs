@@ -54,6 +54,10 @@ pub struct Settings {
     /// The Helm revision that rendered the file. After `helm rollback`, this is the revision that was restored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) revision: Option<u64>,
+    /// The PVC on which the Jobs of a stack without `[backup]` save snapshots. Empty if the snapshots stay in the Job's
+    /// pod. `None` if the stack has `[backup]`, or the chart is from an earlier release.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) snapshot_pvc: Option<String>,
     pub allow: Allow,
     /// The allowances that the `allow.once` token granted, stored so that an interrupted run can resume.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -139,6 +143,15 @@ impl Release {
             settings.kept = kept;
         }
         self
+    }
+
+    /// Whether this file may take the place of `other`, the last applied file of another stack. A release can also
+    /// have several stacks, each under its own alias, so a stack that this revision has applied is still in use.
+    pub fn may_replace(&self, other: &Release) -> bool {
+        let settings = self.settings.as_ref().zip(other.settings.as_ref());
+        let is_sibling = settings
+            .is_some_and(|(own, others)| own.values != others.values && own.revision == others.revision);
+        self.name == other.name && !is_sibling
     }
 
     /// Removes the chart's header, so that applying the file is not attributed to the Helm release.

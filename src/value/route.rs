@@ -10,6 +10,8 @@ pub enum Route {
     ByPod(Fallback),
     /// The snapshot is saved locally, and then copied to the bucket by a pod or by this machine.
     ThroughHere(Fallback),
+    /// The snapshot is saved locally while the cluster is down, and copied to the bucket once the members are back.
+    AfterOutage,
     /// The snapshot is saved locally, and then this machine moves it to the bucket.
     Uploaded,
 }
@@ -26,8 +28,8 @@ pub enum Fallback {
     /// The run stops, because keeping the snapshot only locally would need an allowance. Data can be lost when an
     /// autoscaler removes nodes with local volumes.
     StopAtRisk,
-    /// The run stops, because the folder is deleted together with the CI runner.
-    StopOnCiRunner,
+    /// The run stops, because the folder will not last.
+    StopAsFolderVanishes,
 }
 
 /// Who saves a snapshot.

@@ -14,6 +14,7 @@ use crate::value::{
     backup_problem::BackupProblem,
     certificate::{Ca, Facts, Handshake, Side, Usage},
     key_restore::{KeyChanges, NotCompared},
+    kubernetes_cluster::KubernetesCluster,
     object::{Kind, Object, ObjectKey},
     recipient::PrivateKeyFacts,
     revocation::{ClientCertificate, ClientRecord},
@@ -51,7 +52,7 @@ mod stop_hook;
 pub mod template_record;
 mod volume_record;
 
-pub use ancestry::{Ancestry, LogGap};
+pub use ancestry::{Ancestry, Destroy, LogGap};
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
@@ -86,6 +87,13 @@ pub struct Target {
     pub context: String,
     /// The UID of the namespace `kube-system`, which identifies the cluster.
     pub cluster_uid: Lookup<String>,
+}
+
+impl Target {
+    /// Identifies the cluster for the marks of local snapshots. `None` if its UID could not be read.
+    pub(crate) fn kubernetes_cluster(&self) -> Option<KubernetesCluster> {
+        Some(KubernetesCluster::new(self.cluster_uid.found()?, &self.context))
+    }
 }
 
 /// The state that is read before any dry run. A recording keeps only part of it.
@@ -190,8 +198,11 @@ pub struct Live {
     pub neighbours: Fetched<Neighbours>,
     /// The other stacks in the namespace, each with the number of PVCs that hold its data.
     pub other_stacks: BTreeMap<String, usize>,
-    /// The other stacks that are known to have adopted their cluster. Only read for a new stack.
-    pub adopted_stacks: BTreeSet<String>,
+    /// The last applied file of each other stack that has pods or data. Only read for a new stack.
+    pub other_stack_files: BTreeMap<String, String>,
+    /// The retained volumes whose PVC in this namespace was deleted. Only read if the stack may have been lost, and
+    /// empty if volumes cannot be listed.
+    pub released_volumes: Vec<Volume>,
 }
 
 impl Live {

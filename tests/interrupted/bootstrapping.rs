@@ -146,6 +146,21 @@ fn bootstrap_on_a_retained_volume_finds_its_data_after_a_fault_at_any_call() {
 }
 
 #[test]
+fn bootstrap_stops_before_clients_connect_if_a_restore_has_written_to_the_retained_volume() {
+    let restored = "data-732c048d-8fb0-4a9e-843e-64a5963417da";
+    let world = on_retained_volume(&simulator(1), 1, 0);
+    let mut state = world.state.borrow_mut();
+    let data = state.data_dirs.retained[&0].1.clone();
+    state.data_dirs.also_retained = Some((restored.to_owned(), data));
+    drop(state);
+    for _ in 0..2 {
+        let ended = format!("{:?}", world.run(&world.plan()));
+        assert!(ended.contains(restored) && !world.read().found_by_clients, "{ended}");
+        assert!(!world.read().objects.contains_key(&world.desired.names.client_service()));
+    }
+}
+
+#[test]
 fn member_does_not_join_a_new_cluster_beside_data_in_the_shared_directory() {
     let world = on_retained_volume(&in_shared_directory(stack(1, "")), 2, 1);
     let ended = format!("{:?}", world.run(&world.plan()));

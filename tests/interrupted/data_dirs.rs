@@ -52,6 +52,8 @@ pub struct DataDirs {
     is_below: BTreeMap<String, bool>,
     /// The volumes that the next PVC of an ordinal is bound to, each with its data directory and its contents.
     pub retained: BTreeMap<usize, (String, Data)>,
+    /// A second data directory on the next of those volumes, and its contents.
+    pub also_retained: Option<(String, Data)>,
     /// A snapshot that the test has.
     pub kept: Vec<u64>,
     /// The path of the snapshot that the pod has received, and when its status begins to show that.
@@ -107,12 +109,22 @@ impl State {
     pub fn bind_retained_volume(&mut self, ordinal: usize) {
         let Some((data_dir, data)) = self.data_dirs.retained.remove(&ordinal) else { return };
         let pvc = self.pvcs.get_mut(&ordinal).expect("a new PVC");
+        if let Some((second, data)) = self.data_dirs.also_retained.take() {
+            self.data_dirs.data.entry(second).or_default().insert(pvc.uid.clone(), data);
+        }
         if data_dir == self.data_dirs.in_use {
             pvc.data = Some(data);
             self.bootstraps = self.bootstraps.max(1);
         } else {
             self.data_dirs.data.entry(data_dir).or_default().insert(pvc.uid.clone(), data);
         }
+    }
+
+    /// The directories on the first member's volume that the members do not use.
+    pub fn data_dirs_on_first_volume(&self) -> Vec<String> {
+        let Some(pvc) = self.pvcs.get(&0) else { return Vec::new() };
+        let present = self.data_dirs.data.iter().filter(|(_, by_pvc)| by_pvc.contains_key(&pvc.uid));
+        present.map(|(data_dir, _)| data_dir.clone()).collect()
     }
 
     /// Whether `path` leads through a database file on a member's volume.

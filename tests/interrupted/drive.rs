@@ -175,10 +175,11 @@ impl Goal {
     fn is_approved(&self, plan: &Plan, world: &Simulator) -> Result<(), String> {
         let journal = world.read().journal.clone();
         let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished()) else { return Ok(()) };
-        // A run goes on to its rebuild by itself, but a new run needs an approval for it.
-        let starts_rebuild = run.resolved_intent.owes_rebuild() && plan.resolved_intent.is_rebuild();
+        // A run moves between the phases of an undo by itself, but a new run needs an approval for that.
+        let changes_phase = run.resolved_intent.owes_rebuild() && plan.resolved_intent.is_rebuild()
+            || run.resolved_intent.is_rebuild() && plan.resolved_intent.owes_rebuild();
         if self.undisturbed
-            && !starts_rebuild
+            && !changes_phase
             && !resumes(&run.actions, &action_hashes(&plan.steps))
             && !is_left_of(run, plan, false)
         {

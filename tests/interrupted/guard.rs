@@ -215,6 +215,7 @@ fn volumes(world: &Simulator) -> Vec<Volume> {
             name: format!("volume-{ordinal}"),
             pvc: Some(format!("ns/{}", state.names.pvc(*ordinal).name)),
             released: false,
+            phase_since: None,
             free: false,
             on_demand: true,
             emptied: true,

@@ -61,6 +61,17 @@ impl State {
         Some(LastExit { restarted_at: pod.started_at, ..exit })
     }
 
+    /// Records how etcd exits in a pod that is now being deleted.
+    pub fn record_last_status(&mut self, ordinal: usize) {
+        let Some(mut pod) = self.pod(ordinal).filter(|pod| !pod.terminating) else { return };
+        if self.runs(ordinal) {
+            let is_killed = self.problems.kills_stopping_members;
+            pod.last_exit = Some(LastExit { code: if is_killed { 137 } else { 0 }, ..LastExit::default() });
+            self.problems.behind_their_log.extend(is_killed.then_some(ordinal));
+        }
+        self.problems.deleted_pods.insert(ordinal, pod);
+    }
+
     pub fn kill_periodically(&mut self) {
         if self.problems.killed.is_empty() && !self.problems.was_probe_broken {
             return;

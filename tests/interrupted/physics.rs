@@ -235,6 +235,7 @@ impl State {
         if self.pods.get(&ordinal).is_some_and(|pod| pod.armed && pod.leaves.is_none()) {
             self.leave(ordinal);
         }
+        self.record_last_status(ordinal);
         if let Some(pod) = self.pods.get_mut(&ordinal).filter(|pod| pod.leaves.is_none()) {
             pod.leaves = Some(leaves);
             pod.phase = Phase::Waiting(leaves + GRACE);
@@ -319,6 +320,7 @@ impl State {
         if let Err(words) = ended {
             return self.die(ordinal, &words);
         }
+        self.problems.behind_their_log.remove(&ordinal);
         let (now, loaded) = (self.now, self.loads());
         let presents = Side::BOTH.into_iter().filter_map(|side| Some((side, self.issuer(side)?))).collect();
         let pod = self.pods.get_mut(&ordinal).expect("boots");

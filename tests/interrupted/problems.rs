@@ -11,7 +11,7 @@ use etcdctl_stack::{
         object::{Object, items},
         quantity::Quantity,
     },
-    world::observed::{KnownSnapshot, PodProblem, journal::Snapshot},
+    world::observed::{self, KnownSnapshot, PodProblem, journal::Snapshot},
 };
 use serde_json::Value;
 
@@ -46,6 +46,12 @@ pub struct SimulatedProblems {
     pub hungry: BTreeMap<usize, Quantity>,
     /// The members that another process on their node kills periodically.
     pub killed: BTreeSet<usize>,
+    /// Whether members are killed instead of shutting down when their pods are deleted.
+    pub kills_stopping_members: bool,
+    /// The members whose last write is only in the write-ahead log, until they start again.
+    pub behind_their_log: BTreeSet<usize>,
+    /// The last status of the latest deleted pod of each member.
+    pub deleted_pods: BTreeMap<usize, observed::Pod>,
     /// Whether some pod template may have a liveness probe that fails.
     pub was_probe_broken: bool,
     /// The size of the database, and how much of it is in use.
@@ -249,9 +255,12 @@ impl State {
         let ordinal =
             ordinal.filter(|one| !self.is_stranded(*one)).ok_or(Failure::Refused("it is Pending".into()))?;
         assert!(!self.is_foreign(ordinal), "a recovery reads the volume of another cluster");
-        let Some(keys) = self.on_volume(ordinal).cloned() else {
+        let Some(mut keys) = self.on_volume(ordinal).cloned() else {
             return Ok(OnVolume::Nothing("unusable".into()));
         };
+        if self.problems.behind_their_log.contains(&ordinal) {
+            keys.pop();
+        }
         let revision = i64::try_from(keys.len()).expect("few");
         Ok(if revision > above {
             OnVolume::Saved(self.save(cluster, keys))

@@ -4,7 +4,7 @@
 use std::assert_matches;
 
 use etcdctl_stack::{
-    plan::{Action, Intent, Restore},
+    plan::{Action, Intent, Plan, Restore, Step},
     report::{Outcome, Report},
 };
 
@@ -12,7 +12,6 @@ use crate::{
     combined::{half_restored, interrupted_after},
     drafts::finished,
     drive::{Goal, bootstrapped, survives_faults},
-    incidents::Incident,
     problems::Damage,
     restoring::{restoring, save, snapshot},
     simulator::{Ended, Fault, Simulator},
@@ -122,14 +121,42 @@ fn postponed_rebuild_serves_the_earlier_data_and_keeps_later_writes_when_it_resu
 #[test]
 fn rebuild_fails_rather_than_skip_a_volume_that_may_have_the_last_write() {
     let (world, _) = switched_back(3);
-    interrupted_after(&world, &Intent::default(), |action| matches!(action, Action::StopMembers { .. }));
-    Incident::Damaged(2, Damage::Database).befalls(&world);
-    let ended = world.run(&world.plan());
-    let Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) = ended else {
-        panic!("{ended:?}")
-    };
-    assert_eq!(reason.text(), "the volume of orders-2 has no usable database: unusable");
+    let plan = world.plan();
+    let reads = |step: &Step| matches!(step.actions[0], Action::ReadVolumes { .. });
+    let number = 1 + plan.steps.iter().position(reads).expect("a step that reads the volumes");
+    world.state.borrow_mut().before_step = Some((number, |state| {
+        let id = state.data(2).expect("a member").id;
+        state.problems.damaged.insert(id, Damage::Database);
+    }));
+    assert_eq!(reason_to_stop(&world, &plan), "the volume of orders-2 has no usable database: unusable");
     assert_eq!(current_data_dir(&world), FIRST_DATA_DIR);
+}
+
+#[test]
+fn rebuild_keeps_the_last_write_of_members_that_are_killed_while_they_stop() {
+    for members in [1, 3] {
+        let (start, _) = switched_back(members);
+        start.state.borrow_mut().problems.kills_stopping_members = true;
+        let stopped = start.clone();
+        assert!(reason_to_stop(&stopped, &stopped.plan()).starts_with("orders-0 did not shut down cleanly"));
+
+        // The run may itself be killed before it can see how the members have stopped.
+        for call in start.calls()..=stopped.calls() {
+            let world = start.clone();
+            world.fault(call, Fault::CrashAfter);
+            world.run(&world.plan());
+            world.let_time_pass(5);
+            world.state.borrow_mut().problems.kills_stopping_members = false;
+            rebuilds_with(&world, &keys(&world));
+        }
+    }
+}
+
+fn reason_to_stop(world: &Simulator, plan: &Plan) -> String {
+    match world.run(plan) {
+        Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => reason.text(),
+        ended => panic!("{ended:?}"),
+    }
 }
 
 #[test]

@@ -305,6 +305,16 @@ impl World for Simulator {
         self.call(&format!("release {}", object.key), |state| state.release(object)).await
     }
 
+    async fn pod_list_version(&self) -> Result<String, Failure> {
+        Ok(String::new())
+    }
+
+    async fn pods_deleted_since(&self, _version: &str) -> Result<Vec<Pod>, Failure> {
+        let state = self.read();
+        let is_gone = |pod: &&Pod| state.pods.values().all(|existing| existing.uid != pod.uid);
+        Ok(state.problems.deleted_pods.values().filter(is_gone).cloned().collect())
+    }
+
     async fn neighbours(&self) -> Lookup<Neighbours> {
         Lookup::Found(self.read().neighbours.clone())
     }
@@ -533,6 +543,10 @@ impl World for Simulator {
 
     async fn read_volume(&self, pod: &Object, cluster: Id, above: i64) -> Result<OnVolume, Failure> {
         self.call("read a volume", |state| state.read_volume(pod, cluster, above)).await
+    }
+
+    async fn list_data_dirs(&self) -> Result<Vec<String>, Failure> {
+        Ok(self.read().data_dirs_on_first_volume())
     }
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {

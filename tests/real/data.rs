@@ -6,6 +6,7 @@ pub mod disagreeing;
 pub mod disaster_recovery;
 pub mod encrypted;
 pub mod ending;
+pub mod failing_bucket;
 pub mod late;
 pub mod months;
 pub mod moving_in;

@@ -24,12 +24,14 @@ fn permissions(path: &str) -> BTreeSet<String> {
 
 /// A plan asks whether it could be applied, so both need the same.
 #[test]
-fn combined_plan_only_roles_match_the_apply_role_except_for_listing_events() {
+fn combined_plan_only_roles_match_the_apply_role_except_for_what_only_a_run_reads() {
     let both = [permissions("deploy/plan-only.yaml"), permissions("deploy/plan-only-members.yaml")];
     assert_eq!(both[0].intersection(&both[1]).next(), None);
     let mut planner: BTreeSet<String> = both.into_iter().flatten().collect();
     // What is read only when a step does not go on.
     assert!(planner.insert("list events.".to_owned()));
+    // What is read only while members stop.
+    assert!(planner.insert("watch pods.".to_owned()));
     assert_eq!(planner, permissions("deploy/apply.yaml"));
 }
 

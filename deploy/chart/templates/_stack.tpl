@@ -23,6 +23,7 @@
 {{- end -}}
 {{- $settings := dict "values" (include "etcdctl-stack.prefix" .) "revision" .Release.Revision "image" (include "etcdctl-stack.image" .) "allow" (.Values.tool.allow | default dict) "defaults" (include "etcdctl-stack.defaults" . | fromJson) -}}
 {{- if .Values.tool.require_expect }}{{ $_ := set $settings "require_expect" true }}{{ end -}}
+{{- if not .Values.backup }}{{ $_ := set $settings "snapshot_pvc" (include "etcdctl-stack.snapshots" .) }}{{ end -}}
 {{- /* The tool reads these two lines: see src/stack/helm.rs. */ -}}
 # {{ if include "etcdctl-stack.found" . }}Taken over{{ else }}Applied{{ end }} by the Helm release {{ .Release.Name }}.
 # {{ toJson $settings }}

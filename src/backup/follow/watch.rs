@@ -1,4 +1,4 @@
-//! Tracks what has been seen of a backup or drill pod, reports each change once, and detects when the pod has stalled.
+//! Tracks what has been seen of a helper pod, reports each change once, and detects when the pod has stalled.
 
 use std::{mem::discriminant, time::Duration};
 
@@ -72,13 +72,15 @@ impl Watch {
         }
     }
 
-    /// Fails if the pod `name` has made no progress for `time`. A pod with `Task::Ask` gets `START_TIMEOUT` to start.
+    /// Fails if the pod `name` has made no progress for `time`. A pod that only sends a few requests gets
+    /// `START_TIMEOUT` to start.
     pub fn require_progress(&self, task: Task, name: &str, time: Duration) -> Result<(), Error> {
         let is_moving = matches!(self.stage, Some(Progress::Moves));
-        let has_start_timeout = task == Task::Ask && matches!(self.stage, Some(Progress::Waits(_)));
+        let is_brief = matches!(task, Task::Ask | Task::Note | Task::Relay);
+        let has_start_timeout = is_brief && matches!(self.stage, Some(Progress::Waits(_)));
         let time = if has_start_timeout {
             START_TIMEOUT
-        } else if is_moving && self.bytes_moved == 0 {
+        } else if is_moving && self.bytes_moved == 0 && !matches!(task, Task::Note | Task::Relay) {
             // The pod might be waiting for a NetworkPolicy to admit it. Extend the timeout, so that the pod can report
             // a blocked connection itself.
             time + POLICY_DELAY
@@ -88,7 +90,7 @@ impl Watch {
         if self.last_progress_at.elapsed() < time {
             return Ok(());
         }
-        let last = if is_moving && task != Task::Ask {
+        let last = if is_moving && !is_brief {
             format!("waiting for {name} to transfer the snapshot")
         } else {
             format!("waiting for {}", self.awaited)
@@ -111,5 +113,6 @@ mod tests {
         assert!(is_late(Task::Store, Progress::Waits(String::new()), 0));
         assert!(!is_late(Task::Store, Progress::Moves, 0));
         assert!(is_late(Task::Store, Progress::Moves, 1));
+        assert!(is_late(Task::Note, Progress::Moves, 0));
     }
 }

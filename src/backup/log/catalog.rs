@@ -18,7 +18,7 @@ use crate::{
     world::{
         observed::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
-            ancestry::{Choice, KnownTimeline, Moment},
+            ancestry::{Choice, Destroy, KnownTimeline, Moment},
         },
         rules::backup_choice::{BackupAssessment, Lineage, OwnClusters, snapshot_base_name},
     },
@@ -106,18 +106,31 @@ impl Catalog {
         timelines: Vec<Timeline>,
         choice: Option<Choice>,
     ) -> Self {
-        let Listing { snapshots, skipped, destroy_marks } = listing;
+        let Listing { mut snapshots, skipped, mut destroy_marks } = listing;
+        for mark in &destroy_marks {
+            if let Some(last) =
+                snapshots.iter_mut().find(|snapshot| mark.may_be_beside(&Backup::of(snapshot)))
+            {
+                last.is_final |= mark.covers(&Backup::of(last));
+            }
+        }
+        // A restore has brought the data back, so it is no longer given up.
+        let restore = choice.as_ref().filter(|choice| choice.source.is_some());
+        destroy_marks.retain(|mark| restore.is_none_or(|restore| restore.at < mark.at));
+
         let mut catalog = Catalog { skipped, ..Catalog::new(snapshots, timelines, choice) };
         let is_destroyed = |backup: Backup<'_>| destroy_marks.iter().any(|mark| mark.covers(&backup));
         let ancestry = &mut catalog.known.ancestry;
+        ancestry.destroys = destroy_marks
+            .iter()
+            .map(|mark| Destroy { at: mark.at, kubernetes_cluster: mark.kubernetes_cluster.clone() })
+            .collect();
         for snapshot in &catalog.snapshots {
-            let StoredSnapshot { saved_at, marks, kubernetes_cluster, .. } = snapshot;
-            let kubernetes_cluster = kubernetes_cluster.as_deref();
-            if is_destroyed(Backup { began: *saved_at, ended: *saved_at, marks, kubernetes_cluster }) {
+            if is_destroyed(Backup::of(snapshot)) {
                 ancestry.destroyed.insert(name(snapshot).to_owned());
             }
-            if let Some(uid) = kubernetes_cluster {
-                ancestry.kubernetes_clusters.insert(snapshot.path.display().to_string(), uid.to_owned());
+            if let Some(cluster) = &snapshot.kubernetes_cluster {
+                ancestry.kubernetes_clusters.insert(snapshot.path.display().to_string(), cluster.clone());
             }
         }
         for timeline in &catalog.timelines {
@@ -192,23 +205,29 @@ impl Catalog {
         })
     }
 
-    /// Resolves `latest` to the newest verified snapshot, or to `None` if no snapshot is verified.
+    /// Resolves `latest` to the newest snapshot that is proven or final, or to `None` if there is none.
     ///
-    /// Fails if the user has to choose. This happens if no verified snapshot contains the writes of all the others, if
-    /// all verified snapshots were abandoned, or if a newer snapshot is unreadable.
+    /// Fails if the user has to choose. This happens if none of those snapshots contains the writes of all the others, if
+    /// they come from several Kubernetes clusters, if they were all abandoned, or if a newer snapshot is unreadable.
     pub fn resolve_latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let assessment = BackupAssessment::of(&self.known);
         let Latest { mut heads, is_given_up } = self.latest_candidates(&assessment);
         let unreadable = self
             .snapshots
             .iter()
-            .take_while(|snapshot| snapshot.proven_at.is_none())
+            .take_while(|snapshot| !can_be_latest(snapshot))
             .find_map(|snapshot| snapshot.unreadable.as_deref());
         let conflict_reason = assessment.conflicting_installs_reason(&heads);
+        let places = BTreeSet::from_iter(heads.iter().filter_map(|head| self.kubernetes_uid_of(head)));
+        let has_several_places = places.len() > 1;
         let doubt = match &heads[..] {
             [only] if is_given_up && Some(only) != assessment.source.as_ref() => {
                 Some("a restore or recovery replaced the stack's data after the newest snapshot was saved")
             }
+            _ if has_several_places => Some(
+                "the snapshots come from several Kubernetes clusters, each named here by the UID of its namespace \
+                 `kube-system`",
+            ),
             [_, _, ..] => {
                 Some(conflict_reason.as_deref().unwrap_or("no single snapshot contains every write"))
             }
@@ -224,7 +243,11 @@ impl Catalog {
                 Some(mark) if conflict_reason.is_some() => format!(", installation {}", mark.install),
                 _ => String::new(),
             };
-            format!("cluster {}{install}: {head}", head.cluster_id)
+            let place = match self.kubernetes_uid_of(head) {
+                Some(uid) if has_several_places => format!(" in Kubernetes cluster {uid}"),
+                _ => String::new(),
+            };
+            format!("cluster {}{install}{place}: {head}", head.cluster_id)
         };
         Err(Error::Undecided {
             what: format!("cannot tell which proven snapshot is the latest: {why}"),
@@ -233,7 +256,7 @@ impl Catalog {
     }
 
     fn latest_candidates(&self, assessment: &BackupAssessment<'_>) -> Latest {
-        let proven = self.snapshots.iter().filter(|snapshot| snapshot.proven_at.is_some());
+        let proven = self.snapshots.iter().filter(|snapshot| can_be_latest(snapshot));
         let proven: BTreeSet<&str> = proven.filter_map(|snapshot| snapshot.path.to_str()).collect();
         let is_proven = |snapshot: &KnownSnapshot| proven.contains(snapshot.path.as_str());
         let mut heads =
@@ -253,7 +276,20 @@ impl Catalog {
         {
             heads.push(snapshot.clone());
         }
+        // A restore in one Kubernetes cluster says nothing about the stack in another, so each gets a candidate.
+        for snapshot in &self.known.found {
+            let place = self.kubernetes_uid_of(snapshot);
+            let is_elsewhere =
+                |head: &KnownSnapshot| self.kubernetes_uid_of(head).is_some_and(|uid| Some(uid) != place);
+            if place.is_some() && !heads.is_empty() && heads.iter().all(is_elsewhere) {
+                heads.push(snapshot.clone());
+            }
+        }
         Latest { heads, is_given_up }
+    }
+
+    fn kubernetes_uid_of(&self, snapshot: &KnownSnapshot) -> Option<&str> {
+        Some(&self.known.ancestry.kubernetes_clusters.get(&snapshot.path)?.uid)
     }
 
     /// Returns the path and a description of each snapshot that `latest` could mean.
@@ -473,6 +509,12 @@ impl Catalog {
         };
         Error::NoSuchPoint { what, nearest: before.into_iter().chain(after).map(named).collect() }
     }
+}
+
+/// A final snapshot has had no drill, but it is the only snapshot with the last writes. A restore verifies it first.
+fn can_be_latest(snapshot: &StoredSnapshot) -> bool {
+    snapshot.proven_at.is_some()
+        || snapshot.is_final && snapshot.unusable.is_none() && snapshot.unreadable.is_none()
 }
 
 fn known_snapshot(snapshot: &StoredSnapshot) -> Option<KnownSnapshot> {

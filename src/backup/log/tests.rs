@@ -6,5 +6,6 @@ mod deleting;
 mod edits;
 mod histories;
 mod installs;
+mod lost_stacks;
 mod reading;
 mod retention;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 
-use super::{TIME, marks::names_after};
+use super::{StoredSnapshot, TIME, marks::names_after};
 use crate::value::install::InstallMark;
 
 /// The record of a `destroy` that deleted a stack's data.
@@ -30,6 +30,17 @@ pub(crate) struct Backup<'a> {
     pub ended: Timestamp,
     pub marks: &'a [InstallMark],
     pub kubernetes_cluster: Option<&'a str>,
+}
+
+impl<'a> Backup<'a> {
+    pub(crate) fn of(snapshot: &'a StoredSnapshot) -> Self {
+        Backup {
+            began: snapshot.saved_at,
+            ended: snapshot.saved_at,
+            marks: &snapshot.marks,
+            kubernetes_cluster: snapshot.kubernetes_cluster.as_ref().map(|cluster| cluster.uid.as_str()),
+        }
+    }
 }
 
 impl DestroyMark {
@@ -66,12 +77,17 @@ impl DestroyMark {
     /// Whether the mark applies to a backup in the same location. It does not apply to a backup from another Kubernetes
     /// cluster, or from another install that ran at the same time, such as the original of a clone.
     pub(crate) fn covers(&self, backup: &Backup<'_>) -> bool {
-        let both = self.kubernetes_cluster.as_deref().zip(backup.kubernetes_cluster);
         let may_be_own =
             backup.marks.is_empty() || backup.marks.iter().any(|mark| mark.install == self.install);
         // A streamer can store its last segment after the `destroy`, so the install's own backups count from their start.
         let is_in_time = backup.ended <= self.since || may_be_own && backup.began <= self.at;
-        is_in_time && both.is_none_or(|(destroyed, saved)| destroyed == saved)
+        is_in_time && self.may_be_beside(backup)
+    }
+
+    /// Whether a backup may come from the Kubernetes cluster of the destroyed stack.
+    pub(crate) fn may_be_beside(&self, backup: &Backup<'_>) -> bool {
+        let both = self.kubernetes_cluster.as_deref().zip(backup.kubernetes_cluster);
+        both.is_none_or(|(destroyed, saved)| destroyed == saved)
     }
 }
 

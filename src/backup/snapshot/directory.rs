@@ -37,7 +37,7 @@ pub(crate) fn delete(file: &Path) -> io::Result<()> {
     let files = files_beside(file)?;
     let kubernetes_cluster = marks::find_kubernetes_cluster(&name, &files);
     let mut paths = files_to_delete(&path, &marks::find(&name, &files));
-    paths.extend(kubernetes_cluster.map(|uid| marks::kubernetes_file_name(&path, &uid)));
+    paths.extend(kubernetes_cluster.map(|cluster| marks::kubernetes_file_name(&path, cluster)));
     for path in paths {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),

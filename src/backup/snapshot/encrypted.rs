@@ -141,6 +141,7 @@ async fn on_blocking_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send +
 #[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
 #[cfg(test)]
 mod tests {
+    use crate::value::kubernetes_cluster::KubernetesCluster;
     use age::{secrecy::ExposeSecret as _, x25519};
     use tempfile::TempDir;
 
@@ -165,7 +166,8 @@ mod tests {
             let [elsewhere, dir] = [(); 2].map(|()| tempfile::tempdir().unwrap());
             let plain = elsewhere.path().join(format!("shop_orders-9f1e-{revision}-20261220T030000Z.db"));
             fs::write(&plain, database()).unwrap();
-            super::super::marks::record_kubernetes_cluster(&plain, "uid").unwrap();
+            super::super::marks::record_kubernetes_cluster(&plain, &KubernetesCluster::new("uid", "prod"))
+                .unwrap();
             let key = x25519::Identity::generate();
             let file = save(&plain, dir.path(), &[key.to_public().to_string()]).await.unwrap();
             Left { dir, file, sha256: sha256(&plain).unwrap(), key }
@@ -192,7 +194,10 @@ mod tests {
             .snapshots
             .into_iter()
             .map(|snapshot| (snapshot.path, snapshot.kubernetes_cluster));
-        assert_eq!(Vec::from_iter(listed), [(left.file.clone(), Some("uid".to_owned()))]);
+        assert_eq!(
+            Vec::from_iter(listed),
+            [(left.file.clone(), Some(KubernetesCluster::new("uid", "prod")))]
+        );
 
         // The user has copied only the snapshot itself.
         fs::remove_file(description_path(&left.file)).unwrap();

@@ -8,7 +8,7 @@
 //! NAME[.db].proof.json    its proof; with `.db` if the snapshot was compressed when it was proven
 //! NAME[.db].about.json    its description, if it is encrypted; with `.db` if it is compressed
 //! NAME.install.v1.ID      the mark of the install that saved it
-//! NAME.kubernetes.v1.UID  the Kubernetes cluster that it came from, if it is in a local directory
+//! NAME.kubernetes.*       the Kubernetes cluster that it came from, if it is in a local directory
 //! ```
 
 use std::{

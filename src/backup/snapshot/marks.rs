@@ -3,14 +3,15 @@
 //! The snapshot `NAME.db` is marked by the file `NAME.install.v1.ID`. The mark is in the file's name, so one listing
 //! shows the marks of all snapshots. Earlier releases ignore these files.
 //!
-//! A local snapshot also gets the file `NAME.kubernetes.v1.UID`, because the stacks of a fleet share their names and
+//! A local snapshot also gets the file `NAME.kubernetes.v2.UID.CONTEXT`, because the stacks of a fleet share their names and
 //! the snapshot directory. That file is not uploaded: a bucket is how data reaches a new Kubernetes cluster.
 
-use std::{collections::BTreeMap, fs, path::Path};
+use std::{collections::BTreeMap, fmt::Display, fs, path::Path};
 
 use super::{Error, partial::parent_dir};
 use crate::value::{
     install::{Install, InstallMark},
+    kubernetes_cluster::KubernetesCluster,
     snapshot_name::stem,
 };
 
@@ -33,14 +34,17 @@ pub(super) fn find(snapshot: &str, files: &BTreeMap<String, u64>) -> Vec<Install
     names_after(format!("{}.", stem(snapshot)), files).filter_map(InstallMark::parse).collect()
 }
 
-/// Finds the UID of a snapshot's Kubernetes cluster among the files of its location.
-pub(super) fn find_kubernetes_cluster(snapshot: &str, files: &BTreeMap<String, u64>) -> Option<String> {
-    names_after(kubernetes_file_name(snapshot, ""), files).next().map(str::to_owned)
+/// Finds a snapshot's Kubernetes cluster among the files of its location.
+pub(super) fn find_kubernetes_cluster(
+    snapshot: &str,
+    files: &BTreeMap<String, u64>,
+) -> Option<KubernetesCluster> {
+    names_after(kubernetes_file_name(snapshot, ""), files).find_map(KubernetesCluster::parse)
 }
 
 /// Returns the name of the file that records a snapshot's Kubernetes cluster. `snapshot` may include a directory.
-pub(super) fn kubernetes_file_name(snapshot: &str, uid: &str) -> String {
-    format!("{}.kubernetes.v1.{uid}", stem(snapshot))
+pub(super) fn kubernetes_file_name(snapshot: &str, cluster: impl Display) -> String {
+    format!("{}.kubernetes.{cluster}", stem(snapshot))
 }
 
 /// Returns the rest of each file name that starts with `prefix`.
@@ -56,8 +60,8 @@ pub(crate) fn record(file: &Path, install: &Install) -> Result<(), Error> {
 }
 
 /// Records the Kubernetes cluster that a new local snapshot came from.
-pub(crate) fn record_kubernetes_cluster(file: &Path, uid: &str) -> Result<(), Error> {
-    write(&kubernetes_file_name(&file.to_string_lossy(), uid))
+pub(crate) fn record_kubernetes_cluster(file: &Path, cluster: &KubernetesCluster) -> Result<(), Error> {
+    write(&kubernetes_file_name(&file.to_string_lossy(), cluster))
 }
 
 fn write(path: &str) -> Result<(), Error> {

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::TRAILER;
 use crate::{
     clients::input,
-    value::{install::InstallMark, limit, recipient::ENCRYPTED},
+    value::{install::InstallMark, kubernetes_cluster::KubernetesCluster, limit, recipient::ENCRYPTED},
 };
 
 /// A snapshot of a stack.
@@ -52,9 +52,12 @@ pub struct StoredSnapshot {
     /// Which install saved the snapshot. Empty if an earlier release saved it.
     #[serde(skip)]
     pub marks: Vec<InstallMark>,
-    /// The UID of the Kubernetes cluster that a local snapshot came from, if that was recorded.
+    /// The Kubernetes cluster that a local snapshot came from, if that was recorded.
     #[serde(skip)]
-    pub kubernetes_cluster: Option<String>,
+    pub kubernetes_cluster: Option<KubernetesCluster>,
+    /// Whether this is the last snapshot before a `destroy` deleted the data.
+    #[serde(skip)]
+    pub is_final: bool,
 }
 
 /// Whether a private key has opened an encrypted snapshot. A backup runs its drill before it encrypts the snapshot, so

@@ -48,6 +48,15 @@ mod tests {
     use std::path::Path;
 
     use super::*;
+    use crate::value::kubernetes_cluster::KubernetesCluster;
+
+    #[test]
+    fn kubernetes_mark_in_format_2_names_the_cluster_and_its_context() {
+        let dir = Path::new("tests/fixtures/marks/kubernetes-2");
+        let listing = directory::list(Place { dir, namespace: "shop", stack: "orders" }).unwrap();
+        let production = KubernetesCluster::new("0b0e2d6c-58a4-4c0e-9f0a-6f3c1d2e4a01", "production");
+        assert_eq!(listing.snapshots[0].kubernetes_cluster, Some(production));
+    }
 
     #[test]
     fn destroy_mark_in_format_1_spares_later_snapshots_and_those_of_another_running_stack() {

@@ -4,14 +4,18 @@
 //! A command opts in with [`allowed`]. The pod starts on first use, and only requires the stack's namespace and
 //! `backup.secret` to exist.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use tokio::sync::Mutex;
 
 use super::shared_pvc::beside_backup_pvc_user;
 use crate::{
-    backup::bucket::{self, Bucket, Relay},
+    backup::{
+        self,
+        bucket::{self, Bucket, Relay},
+        follow::{HelperPod, PodRun},
+    },
     clients::{
         kubernetes::{self, Clock, Reader, Writer},
         pki,
@@ -27,10 +31,7 @@ use crate::{
         recipient::VARIABLE,
         transfer::Update,
     },
-    world::rules::{
-        pvcs::disk_waits::describe_start_wait,
-        restorer::{Progress, progress},
-    },
+    world::rules::restorer::{Progress, Task, progress},
 };
 
 tokio::task_local! {
@@ -215,31 +216,20 @@ impl Pods {
             "pod {} to read {} with `{}`",
             pod.key.name, backup.bucket, self.image
         )));
-        let began = tokio::time::Instant::now();
-        let mut reported = String::new();
-        loop {
-            let wait_reason = match self.reader.object(&pod.key).await.found().map(progress) {
-                Some(Progress::Moves) if relay.is_responsive().await => return Ok(relay),
-                Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
-                    return Err(why);
+        let run = PodRun { task: Task::Relay, pod: &pod, unsent: None, time: START_TIMEOUT };
+        let mut started = HelperPod::new(&self.reader, run);
+        let connected = async {
+            loop {
+                started.wait_for_result().await?;
+                if relay.is_responsive().await {
+                    return Ok(relay);
                 }
-                Some(Progress::Waits(why)) => {
-                    describe_start_wait(why, &self.reader.pod_and_pvc_events(&pod).await)
-                }
-                _ => String::new(),
-            };
-            if !wait_reason.is_empty() && wait_reason != reported {
-                report(Update::Waits(format!("{} to start{wait_reason}", pod.key.name)));
-                reported.clone_from(&wait_reason);
+                started.pause().await?;
             }
-            if began.elapsed() > START_TIMEOUT {
-                return Err(format!(
-                    "{} has not started in {} s{wait_reason}",
-                    pod.key.name,
-                    START_TIMEOUT.as_secs()
-                ));
-            }
-            tokio::time::sleep(Duration::from_millis(250)).await;
-        }
+        };
+        Box::pin(connected).await.map_err(|error| match error {
+            backup::Error::Bad(why) | backup::Error::NoSecret(why) => why,
+            other => other.to_string(),
+        })
     }
 }

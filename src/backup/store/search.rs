@@ -19,8 +19,8 @@ use crate::{
     world::observed::{Effort, KnownSnapshot, Snapshots},
 };
 
-/// Lists the snapshots in the stack's bucket, and the end of each change log timeline. A bucket that does not exist has
-/// none.
+/// Lists the snapshots in the stack's bucket, and the end of each change log timeline. A bucket that does not exist
+/// counts as unread, because its name may be mistyped.
 pub async fn in_bucket(stack: &Stack, effort: Effort) -> Snapshots {
     let found = match Store::in_bucket(stack) {
         Some(store) => store.search(effort).await,
@@ -59,7 +59,6 @@ impl Store<'_> {
         };
         let why = match listed {
             Ok(Ok(catalog)) => return self.describe_search(catalog.known),
-            Ok(Err(error)) if error.is_missing_bucket() => return self.describe_search(Snapshots::default()),
             Ok(Err(error)) if effort == Effort::Quick => error.message(),
             Ok(Err(error)) => match pod::start_failure().await {
                 Some(why) if self.has_credentials() => {

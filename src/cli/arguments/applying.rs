@@ -163,7 +163,7 @@ pub struct RunFlags {
     pub lock_timeout: Duration,
     /// Where to save snapshots; defaults to ESTACK_SNAPSHOT_DIR, then to the bucket or ~/.local/state
     ///
-    /// In CI, ~/.local/state is deleted with the runner. A plan that deletes data or changes the etcd version is
+    /// In CI or in a container, ~/.local/state does not last. A plan that deletes data or changes the etcd version is
     /// therefore blocked there, unless its snapshot goes to a bucket or to a folder that you name.
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,

@@ -4,12 +4,12 @@ use std::{env, io, path::Path, time::Duration};
 
 use rustix::fs::{Access, access};
 
+use super::lifetime::lifetime_of;
 use crate::{
     backup::{bucket::require_safe_for_snapshots, snapshot::partial, store},
     cli::arguments::snapshot_dir::{choose_snapshot_dir, snapshot_dir_origin},
-    plan::destination::{ChartPvc, Database, Destination, Lifetime, Obstacles},
+    plan::destination::{ChartPvc, Database, Destination, Obstacles},
     stack::Stack,
-    value::route::SnapshotDirOrigin,
 };
 
 /// The variable in which the chart names the PVC that is mounted at the snapshot directory.
@@ -22,8 +22,7 @@ const BUCKET_TIMEOUT: Duration = Duration::from_secs(30);
 pub fn for_preview(snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
     let dir = choose_snapshot_dir(snapshot_dir);
     let from = snapshot_dir_origin(snapshot_dir);
-    let is_on_ci_runner = crate::cli::is_automated() && from == SnapshotDirOrigin::Default;
-    let lifetime = dir.as_deref().map_or_default(|dir| lifetime_of(dir, is_on_ci_runner));
+    let lifetime = dir.as_deref().map_or_default(|dir| lifetime_of(dir, from));
     Destination { snapshot_dir: dir, from, lifetime, is_strict, obstacles: None }
 }
 
@@ -62,31 +61,8 @@ pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
     Some(ChartPvc { name, free: partial::room_in(&mount)?, mount, must_fit })
 }
 
-fn lifetime_of(dir: &Path, is_on_ci_runner: bool) -> Lifetime {
-    if is_on_ci_runner {
-        Lifetime::CiRunner
-    } else if dir.starts_with(env::temp_dir()) {
-        Lifetime::Temporary
-    } else {
-        Lifetime::Persistent
-    }
-}
-
 /// Fails unless a folder can be written, or created.
 fn require_writable(dir: &Path) -> io::Result<()> {
     let nearest_existing = dir.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
     Ok(access(nearest_existing.join("."), Access::WRITE_OK)?)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{Lifetime::*, *};
-
-    #[test]
-    fn temporary_and_ci_runner_directories_do_not_last() {
-        let on_runner_and_elsewhere =
-            |dir: &Path| [true, false].map(|is_on_ci_runner| lifetime_of(dir, is_on_ci_runner));
-        assert_eq!(on_runner_and_elsewhere(Path::new("/backups")), [CiRunner, Persistent]);
-        assert_eq!(on_runner_and_elsewhere(&env::temp_dir().join("x")), [CiRunner, Temporary]);
-    }
 }

@@ -1,6 +1,6 @@
 //! Lists the names of the other objects in a stack's namespace, across all kinds that the server offers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
@@ -12,7 +12,7 @@ use super::{
     path,
 };
 use crate::{
-    desired::{Names, STACK_LABEL, parse_applied_stack},
+    desired::{Names, STACK_LABEL},
     value::object::{Kind, ObjectKey, items},
     world::observed::Neighbours,
 };
@@ -74,36 +74,36 @@ impl Reader {
         Ok(neighbours)
     }
 
-    /// Returns the other stacks in the namespace that are known to have been adopted. Their last applied stack file
-    /// has an `[inherited]` section.
+    /// Returns the last applied file of each other stack that has pods in the namespace, or is in `with_pvcs`. Leaves
+    /// out a stack that was destroyed or released, or whose journal cannot be read.
     ///
-    /// The stacks are found by their pods. Adopted PVCs lack the stack label, and planning must work without
-    /// permission to list ConfigMaps.
-    pub(crate) async fn adopted_stacks(&self, names: &Names) -> BTreeSet<String> {
+    /// Adopted PVCs lack the stack label, and planning must work without permission to list ConfigMaps.
+    pub(crate) async fn other_stack_files(
+        &self,
+        names: &Names,
+        with_pvcs: &BTreeMap<String, usize>,
+    ) -> BTreeMap<String, String> {
         let namespace = &names.namespace;
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::Pod, Some(namespace)));
         let stack_of = |pod: Value| pod["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned);
         let find = async {
-            let stacks =
+            let with_pods =
                 self.http.list_all_pages(&path, Content::Metadata, stack_of).await.unwrap_or_default();
-            let mut adopted = BTreeSet::new();
-            for stack in BTreeSet::from_iter(stacks) {
-                if self.was_adopted(namespace, &stack).await == Some(true) {
-                    adopted.insert(stack);
-                }
+            let mut files = BTreeMap::new();
+            for stack in BTreeSet::from_iter(with_pods.iter().chain(with_pvcs.keys())) {
+                files.extend(self.last_stack_file(namespace, stack).await.map(|file| (stack.clone(), file)));
             }
-            adopted
+            files
         };
-        let mut adopted = self.http.cached_or_fetch(format!("adopted stacks in {namespace}"), find).await;
-        adopted.remove(&names.stack);
-        adopted
+        let mut files = self.http.cached_or_fetch(format!("stack files in {namespace}"), find).await;
+        files.remove(&names.stack);
+        files
     }
 
-    /// Returns whether a stack was adopted, or `None` if its journal cannot be read.
-    async fn was_adopted(&self, namespace: &str, stack: &str) -> Option<bool> {
+    async fn last_stack_file(&self, namespace: &str, stack: &str) -> Option<String> {
         let journal = self.journal(&Names::with_default_settings(stack, namespace)).await.ok()?;
-        let applied = parse_applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
-        Some(!Names::of(&applied).inherited.is_nothing())
+        let run = journal.found()?.0.run.as_ref()?;
+        run.resolved_intent.end.is_none().then(|| run.stack.clone())
     }
 
     /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.

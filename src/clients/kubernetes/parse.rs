@@ -397,6 +397,7 @@ pub fn volume(value: &Value) -> Volume {
             Some(format!("{}/{}", string_at(claim_ref, "/namespace")?, string_at(claim_ref, "/name")?))
         }),
         released: matches!(string_at(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
+        phase_since: string_at(value, "/status/lastPhaseTransitionTime").and_then(|time| time.parse().ok()),
         free: value.pointer("/status/phase") == Some(&json!("Available")) && claim_ref.is_none(),
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),

@@ -25,7 +25,7 @@ pub fn require_valid_names(url: &str) -> Result<(), Error> {
     Err(Error::Invalid { message, fields: Vec::new() })
 }
 
-fn encoded(text: &str) -> String {
+pub fn encoded(text: &str) -> String {
     form_urlencoded::byte_serialize(text.as_bytes()).collect()
 }
 

@@ -14,6 +14,7 @@ use crate::{
     desired::{Desired, Names, STACK_LABEL},
     value::{
         access::Auth,
+        kubernetes_cluster::KubernetesCluster,
         object::{Kind, Object, ObjectKey},
         recipient::PrivateKeyFacts,
         references,
@@ -35,9 +36,9 @@ impl Reader {
         Ok(Target { context: self.context.clone(), cluster_uid: to_lookup_unless_fatal(found, uid)? })
     }
 
-    /// Returns the UID that identifies the Kubernetes cluster, or `None` if it cannot be read.
-    pub(crate) async fn cluster_uid(&self) -> Option<String> {
-        self.target().await.ok()?.cluster_uid.found().cloned()
+    /// Identifies the Kubernetes cluster, or returns `None` if its UID cannot be read.
+    pub(crate) async fn kubernetes_cluster(&self) -> Option<KubernetesCluster> {
+        self.target().await.ok()?.kubernetes_cluster()
     }
 
     /// Lists a stack's pods by label, sorted by name.

@@ -58,6 +58,14 @@ impl Reader {
         })
     }
 
+    /// Lists the retained volumes whose PVC in `namespace` was deleted. Empty if volumes cannot be listed.
+    pub(crate) async fn released_volumes(&self, namespace: &str) -> Result<Vec<Volume>, Error> {
+        let is_wanted = |listed: &ListedVolume| {
+            listed.namespace.as_deref() == Some(namespace) && listed.volume.released && !listed.volume.emptied
+        };
+        Ok(self.list_volumes_matching(is_wanted).await?.found().cloned().unwrap_or_default())
+    }
+
     /// Lists the names of the hostPath volumes. Empty if volumes cannot be listed.
     pub(crate) async fn host_path_volumes(&self) -> Result<BTreeSet<String>, Error> {
         let volumes = self.list_volumes_matching(|listed| listed.is_host_path).await?;

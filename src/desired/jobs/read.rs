@@ -1,25 +1,26 @@
-//! The pod that reads the database on a member's volume, without changing anything there.
+//! The pods that read a member's volume, without changing anything there. The one that reads the database has these
+//! containers:
 //!
 //! ```text
 //! restore   etcdutl, which restores the member's database file to temporary storage
 //! serve     etcd, which serves the restored data
 //! ```
 //!
-//! We don't need the WAL, because the database file only lacks the last few writes before the member stopped.
+//! The write-ahead log is not replayed, so the copy can lack the last writes of a member that did not stop cleanly.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{
     append, disk,
     drill::{RestoredCluster, restored_cluster},
-    receive::key,
+    receive::{container, key},
     schedule,
     stage::{ContainerKind, colocate_with_member, colocated_resources},
 };
 use crate::{
     desired::Names,
     stack::Stack,
-    value::object::{DATA_MOUNT, Object, ObjectKey},
+    value::object::{DATA_MOUNT, Object, ObjectKey, items},
 };
 
 /// The key of the reader pod. One name is enough, because volumes are read one at a time.
@@ -68,4 +69,37 @@ pub fn volume_reader_pod(
         colocate_with_member(&mut spec, names, ordinal);
     }
     schedule::pod(stack, names, volume_reader_key(names), spec)
+}
+
+/// Builds a pod that lists the data directories on the first member's volume, while that member runs.
+///
+/// The etcd image has no shell. But etcd logs each file in its `--data-dir` that it does not know, and then exits
+/// because it cannot listen on this address, which is reserved for documentation. See [`listed_data_dirs`].
+pub fn volume_lister_pod(stack: &Stack, names: &Names) -> Object {
+    let arguments = json!([
+        format!("--data-dir={}", names.data_path(&names.member(0), "")),
+        "--listen-peer-urls=http://192.0.2.1:2380",
+        "--log-level=warn",
+        "--log-outputs=/dev/termination-log",
+    ]);
+    let mounts = json!([{ "name": "data", "mountPath": DATA_MOUNT, "readOnly": true }]);
+    let mut list = container(stack, "list", "etcd", arguments, mounts);
+    list["resources"] = colocated_resources(stack, ContainerKind::Regular);
+    let mut spec = json!({
+        "terminationGracePeriodSeconds": 1,
+        "activeDeadlineSeconds": schedule::DEADLINE_SECONDS,
+        "containers": [list],
+        "volumes": [{ "name": "data", "persistentVolumeClaim": { "claimName": names.pvc(0).name } }],
+    });
+    schedule::configure_to_run_once(&mut spec, stack);
+    colocate_with_member(&mut spec, names, 0);
+    schedule::pod(stack, names, volume_reader_key(names), spec)
+}
+
+/// Returns the names that a finished [`volume_lister_pod`] has logged.
+pub fn listed_data_dirs(pod: &Object) -> Vec<String> {
+    let logs = items(&pod.body["status"]["containerStatuses"])
+        .filter_map(|container| container["state"]["terminated"]["message"].as_str());
+    let entries = logs.flat_map(str::lines).filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    entries.filter_map(|entry| entry["filename"].as_str().map(str::to_owned)).collect()
 }

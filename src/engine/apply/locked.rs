@@ -157,6 +157,9 @@ impl<'a> Locked<'a> {
         } else {
             self.finish_and_verify(planned, report, &options, stop, events).await
         };
+        // The snapshots are safe on this machine, and a warning names those that stay there.
+        let is_cluster_back = report.outcome == Outcome::Completed && !stop.is_stop_requested();
+        drop(Box::pin(self.world.upload_postponed(is_cluster_back)).await);
         self.test_backup_if_due(planned, &mut report, stop, events).await;
         self.blame_lost_lock(plan, &mut report).await;
         let total_steps = self.steps_before() + plan.steps.len();

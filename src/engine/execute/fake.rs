@@ -303,6 +303,14 @@ impl World for Fake {
         to_lookup(self.state().pods.get(&ordinal))
     }
 
+    async fn pod_list_version(&self) -> Result<String, Failure> {
+        Ok(String::new())
+    }
+
+    async fn pods_deleted_since(&self, _version: &str) -> Result<Vec<Pod>, Failure> {
+        Ok(Vec::new())
+    }
+
     async fn pvc(&self, ordinal: usize) -> Lookup<Pvc> {
         to_lookup(self.state().pvcs.get(&ordinal))
     }
@@ -475,6 +483,10 @@ impl World for Fake {
 
     async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
         Ok(())
+    }
+
+    async fn list_data_dirs(&self) -> Result<Vec<String>, Failure> {
+        Ok(Vec::new())
     }
 
     async fn mark_destroyed(&self) -> Result<(), Failure> {

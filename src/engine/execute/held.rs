@@ -110,6 +110,7 @@ impl<'a, W: World> Held<'a, W> {
         fn record_choice(via: usize, source: Option<String>) -> ();
         fn mark_destroyed() -> ();
         fn read_volume(pod: &Object, cluster: Id, above: i64) -> OnVolume;
+        fn list_data_dirs() -> Vec<String>;
         fn try_source(cluster_id: Id, pod: &Object) -> Object;
         fn save_source(cluster_id: Id) -> (SnapshotFile, DataHash);
         fn save_and_send_source(cluster_id: Id, pod: &ObjectKey) -> ((SnapshotFile, DataHash), bool);

@@ -145,6 +145,14 @@ impl World for LiveWorld {
         self.reader.pod(&self.names, ordinal).await
     }
 
+    async fn pod_list_version(&self) -> Result<String, Failure> {
+        Ok(self.reader.pod_list_version(&self.names).await?)
+    }
+
+    async fn pods_deleted_since(&self, version: &str) -> Result<Vec<Pod>, Failure> {
+        Ok(self.reader.pods_deleted_since(&self.names, version).await?)
+    }
+
     async fn pvc(&self, ordinal: usize) -> Lookup<Pvc> {
         self.reader.pvc(&self.names, ordinal).await
     }
@@ -434,7 +442,13 @@ impl World for LiveWorld {
     }
 
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        Box::pin(self.store_data_choice(via, source)).await
+        let stored = Box::pin(self.store_data_choice(via, source)).await;
+        *self.snapshots.failed_note.lock().await = stored.as_ref().err().map(Failure::message);
+        stored
+    }
+
+    async fn list_data_dirs(&self) -> Result<Vec<String>, Failure> {
+        Box::pin(self.list_first_volume()).await
     }
 
     async fn mark_destroyed(&self) -> Result<(), Failure> {

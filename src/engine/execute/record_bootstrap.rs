@@ -124,6 +124,7 @@ impl<W: World> Run<'_, W> {
             ))),
             Some(_) => Ok(()),
             None => {
+                self.require_data_not_replaced(&status).await?;
                 self.journal.cluster_id = Some(status.cluster_id);
                 self.journal.moving = None;
                 self.write_journal().await

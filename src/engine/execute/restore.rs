@@ -48,20 +48,29 @@ impl<W: World> Run<'_, W> {
         }
         // The leader would spend seven seconds trying to transfer leadership to a member that is also stopping, so a
         // restore deletes the pods with a short grace period. This must happen before scaling down, because the
-        // kubelet uses the first grace period that it is given. A rebuild reads the members' databases, so it gives
-        // etcd the time to write everything to them.
+        // kubelet uses the first grace period that it is given. A rebuild reads the members' databases, so it needs a
+        // clean stop instead.
         let restore = self.journal.run.as_ref().and_then(|run| run.resolved_intent.restore.as_ref());
-        if restore.is_some_and(|restore| !restore.is_rebuild()) {
-            self.read_expected_object(object, expects).await?;
-            drop(self.world.hurry_members().await);
-        }
+        let before_clean_stop = match restore {
+            Some(restore) if restore.is_rebuild() => Some(self.prepare_clean_stop().await?),
+            Some(_) => {
+                self.read_expected_object(object, expects).await?;
+                drop(self.world.hurry_members().await);
+                None
+            }
+            None => None,
+        };
         self.retry_transient_failures(SOON, async |run| {
             let live = run.read_expected_object(object, expects).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = live.as_ref().and_then(Object::resource_version);
             Ok(run.world.apply(object, uid, version, take).await)
         })
-        .await
+        .await?;
+        match before_clean_stop {
+            Some(before) => self.require_clean_stop(&before).await,
+            None => Ok(()),
+        }
     }
 
     /// Deletes the helper pods that an interrupted run has left and that this run does not need, and waits until

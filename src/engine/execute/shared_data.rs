@@ -1,20 +1,57 @@
-//! Starts the first member on the data that it finds in the shared directory of its volume.
+//! Handles the data that the first member of a new stack finds on its volume.
 //!
 //! For example, an earlier release created a stack, and its namespace was deleted. The retained volume is bound again,
 //! and `apply` bootstraps in `data.shop.orders`. etcd exits, because `data` has a database (see
 //! `value::data_directory`). The run points the bootstrap ConfigMap at `data`, and the stack keeps that directory.
+//!
+//! If a restore has ever written to the volume, only the deleted objects knew which directory was in use. The run then
+//! stops before clients can connect.
 
 use super::{Halt, Run, World, restart::has_exited};
 use crate::{
-    desired::{bootstrap_data_dir, set_data_dir},
+    desired::{bootstrap_data_dir, restore_pod_uid, set_data_dir},
     plan::Expects,
     value::{
         data_directory::{self, SHARED},
+        member::Status,
         object::Object,
     },
 };
 
+/// The Raft term of a new cluster with one member. Each later start of that member raises the term.
+const FIRST_TERM: u64 = 2;
+
 impl<W: World> Run<'_, W> {
+    /// Fails if the first member of a new stack has started on existing data, which a restore may have replaced.
+    pub(super) async fn require_data_not_replaced(&mut self, first_member: &Status) -> Result<(), Halt> {
+        let active = self.active_data_dir().to_owned();
+        let is_meant_to_be_empty = self.journal.bootstrap.is_some()
+            && !self.names.data_in_pods
+            && restore_pod_uid(&active).is_none();
+        if !is_meant_to_be_empty || first_member.raft_term <= FIRST_TERM {
+            return Ok(());
+        }
+        let mut restored = self.run_with_progress(async |world| world.list_data_dirs().await).await??;
+        restored.retain(|data_dir| {
+            restore_pod_uid(data_dir).is_some() && !self.journal.dormant_clusters.contains_key(data_dir)
+        });
+        if restored.is_empty() {
+            return Ok(());
+        }
+        Err(Halt::with_details(
+            format!(
+                "the volume of {} has the data of an earlier cluster in `{active}`, but a restore may have replaced \
+                 that data with `{}`",
+                self.names.member(0),
+                restored.join("` or `")
+            ),
+            [
+                "no client was let in. Copy `member/snap/db` from the directory with the newest data and restore it, as \
+              \"Copying a member's database\" in docs/runbooks.md describes",
+            ],
+        ))
+    }
+
     /// Switches the bootstrap to the shared directory if the first member has exited because that directory has data.
     pub(super) async fn switch_to_shared_data_if_found(&mut self) -> Result<(), Halt> {
         if !data_directory::is_named(self.active_data_dir()) {

@@ -53,6 +53,10 @@ pub trait World {
     async fn object(&self, key: &ObjectKey) -> Lookup<Object>;
     /// Reads a member's pod.
     async fn pod(&self, ordinal: usize) -> Lookup<Pod>;
+    /// Returns the current resource version of the list of the members' pods.
+    async fn pod_list_version(&self) -> Result<String, Failure>;
+    /// Returns the last status of each member's pod that was deleted after that version.
+    async fn pods_deleted_since(&self, version: &str) -> Result<Vec<Pod>, Failure>;
     /// Reads a member's PVC.
     async fn pvc(&self, ordinal: usize) -> Lookup<Pvc>;
     /// Reads a node.
@@ -238,6 +242,8 @@ pub trait World {
     /// Runs a pod that reads a copy of the database on a volume. If the revision of the database is higher than
     /// `above`, the database is saved as a snapshot of this cluster.
     async fn read_volume(&self, pod: &Object, cluster: Id, above: i64) -> Result<OnVolume, Failure>;
+    /// Runs a pod that lists the data directories on the first member's volume.
+    async fn list_data_dirs(&self) -> Result<Vec<String>, Failure>;
     /// Reads a whole snapshot on the machine or in the pod where a restore would read it. An implementation can skip
     /// this if its snapshots cannot change after they are verified.
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure>;

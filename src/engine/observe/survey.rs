@@ -378,7 +378,12 @@ impl<'a> Survey<'a> {
                 let ours: Vec<_> = live.objects.keys().cloned().chain(pvcs).chain(pods).collect();
                 store!(neighbours, Fetched::Found(reader.neighbours(names, &ours).await?))
             }
-            Read::AdoptedStacks => store!(adopted_stacks, reader.adopted_stacks(names).await),
+            Read::OtherStacks => {
+                store!(other_stack_files, reader.other_stack_files(names, &live.other_stacks).await)
+            }
+            Read::ReleasedVolumes => {
+                store!(released_volumes, reader.released_volumes(&names.namespace).await?)
+            }
             Read::Setbacks => {
                 let now = reader.to_server_time(clock());
                 deferred_update(read_pod_failures(reader, names, live, now).await, |to, (pods, refusals)| {

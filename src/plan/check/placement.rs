@@ -85,7 +85,7 @@ pub fn find_node_after_replacements<'a>(
 ) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     let others = other_members(desired, live, ordinal, replicas, promised);
-    let is_free = |volume: &Volume| is_free_for(desired, ordinal, old_volume, volume);
+    let is_free = |volume: &Volume| is_free_for(desired, live, ordinal, old_volume, volume);
     let mut candidates = Vec::from_iter(nodes);
     candidates.sort_by_key(|node| count_members_on(node, &others));
     let mut reasons = Reasons::new();
@@ -101,15 +101,23 @@ pub fn find_node_after_replacements<'a>(
     Err(reasons)
 }
 
-fn is_free_for(desired: &Desired, ordinal: usize, old_volume: OldVolume, volume: &Volume) -> bool {
-    let old_pvc = format!("{}/{}", desired.names.namespace, desired.names.pvc(ordinal).name);
-    volume.free || (old_volume == OldVolume::Reusable && volume.emptied && volume.pvc == Some(old_pvc))
+fn is_free_for(
+    desired: &Desired,
+    live: &Live,
+    ordinal: usize,
+    old_volume: OldVolume,
+    volume: &Volume,
+) -> bool {
+    let pvc = desired.names.pvc(ordinal).name;
+    let names_pvc = volume.pvc == Some(format!("{}/{pvc}", desired.names.namespace));
+    let is_reserved = !volume.released && live.pvc(&pvc).is_none();
+    volume.free || names_pvc && (is_reserved || old_volume == OldVolume::Reusable && volume.emptied)
 }
 
 /// Returns true if the volumes are known to be statically provisioned, and none could take a new PVC for `ordinal`.
 pub fn lacks_free_volume(desired: &Desired, live: &Live, ordinal: usize) -> bool {
     let is_usable = |volume: &Volume| {
-        is_free_for(desired, ordinal, OldVolume::Reusable, volume) && can_bind(desired, volume)
+        is_free_for(desired, live, ordinal, OldVolume::Reusable, volume) && can_bind(desired, volume)
     };
     live.volumes.found().is_some_and(|all| are_statically_provisioned(all) && !all.iter().any(is_usable))
 }
@@ -263,9 +271,13 @@ pub fn are_statically_provisioned(volumes: &[Volume]) -> bool {
     !volumes.iter().any(|volume| volume.on_demand)
 }
 
-/// Counts the free volumes that a member's PVC could bind to.
-pub fn count_free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
-    volumes.iter().filter(|volume| volume.free && can_bind(desired, volume)).count()
+/// Counts the volumes that a new PVC of a member could bind to: those that are free, or reserved for that PVC.
+pub fn count_free_volumes(desired: &Desired, live: &Live, volumes: &[Volume]) -> usize {
+    let is_free = |volume: &Volume| {
+        let mut ordinals = 0..usize::from(desired.stack.members);
+        ordinals.any(|ordinal| is_free_for(desired, live, ordinal, OldVolume::Occupied, volume))
+    };
+    volumes.iter().filter(|volume| is_free(volume) && can_bind(desired, volume)).count()
 }
 
 /// Returns true if node selector and required affinity allow a node.

@@ -107,19 +107,13 @@ pub fn backups_ahead_of_members(
 }
 
 /// Returns the backups that have data which this stack may have lost. Leaves out those whose data a `destroy` has
-/// deleted, and local snapshots from another Kubernetes cluster.
+/// deleted, and the local snapshots of other kubeconfig contexts.
 pub fn backups_of_lost_data(live: &Live) -> Snapshots {
-    let Snapshots { ancestry, .. } = &live.snapshots;
-    let is_from_elsewhere = |backup: &KnownSnapshot| {
-        let both = ancestry.kubernetes_clusters.get(&backup.path).zip(live.target.cluster_uid.found());
-        both.is_some_and(|(saved_in, planned_in)| saved_in != planned_in)
-    };
     let copies = Lineage::of(&live.snapshots, None).copies;
-    let not_destroyed = copies.iter().filter(|copy| !ancestry.destroyed.contains(copy.name));
-    let lost = not_destroyed
-        .filter_map(|copy| copy.known)
-        .filter(|backup| backup.revision > EMPTY_REVISION && !is_from_elsewhere(backup));
+    let not_destroyed = copies.iter().filter(|copy| !live.snapshots.ancestry.destroyed.contains(copy.name));
+    let lost = not_destroyed.filter_map(|copy| copy.known).filter(|backup| backup.revision > EMPTY_REVISION);
     Snapshots { found: lost.cloned().collect(), ..live.snapshots.clone() }
+        .without_unrelated(live.target.kubernetes_cluster().as_ref())
 }
 
 /// Returns true if the backup being restored is known to lack later writes that another backup has. Such a restore is a

@@ -1,11 +1,11 @@
 //! Checks `backup.claim`, a PVC that stores backups as an alternative to a bucket. The PVC belongs to the user, so a
 //! plan never creates or changes it.
 
-use super::backup_test::is_due;
+use super::{backup_test::is_due, released_volumes};
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{Blocked, Code, Command, Draft, WarningCode},
-    value::message::message,
+    value::message::{Message, message},
     world::observed::{Fetched, Live},
 };
 
@@ -22,7 +22,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         && live.failed_backup_test().is_none()
         && !is_resumed
         && plan.resolved_intent.restore.is_none();
-    let refuse = |reason: String, help: &str| {
+    let refuse = |reason: String, help: Message| {
         Blocked::because(Code::BackupPvc, reason, help).with_stack_key("backup.claim")
     };
     let prunes = desired
@@ -42,12 +42,16 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     if (0..ORDINALS).any(|ordinal| desired.names.pvc(ordinal).name == name) {
         plan.blocked.push(refuse(
             format!("PVC `{name}` is for a member's data"),
-            "name another one in `backup.claim`",
+            "name another one in `backup.claim`".into(),
         ));
     } else if live.backup_pvc == Fetched::Absent {
+        let create = message!("create it in namespace {namespace}", namespace);
         let missing = refuse(
             format!("PVC `{name}` in `backup.claim` does not exist"),
-            &format!("create it in namespace {namespace}"),
+            match released_volumes::describe_volume_of(name, desired, live) {
+                Some(volume) => message!("{volume}. Then {create}", volume, create),
+                None => create,
+            },
         );
         if configures_backup {
             plan.blocked.push(missing)

@@ -1,19 +1,25 @@
-//! Uses backups to detect that a stack which looks new has existed before.
+//! Detects that a stack which looks new has existed before.
 //!
 //! For example, someone deletes the namespace, with the journal and all PVCs. The next plan looks like a first one,
 //! and would create an empty cluster. But the bucket has a snapshot at revision 5000, so the plan says how to restore
-//! it, and needs `--allow-rollback`. The same holds if a run cannot find out whether there are backups.
+//! it, and needs `--allow-rollback`. Any such *trace* of an earlier cluster needs that consent:
 //!
-//! Two kinds of backup need no consent: those whose data a `destroy` has deleted on purpose, and local snapshots from
-//! another Kubernetes cluster.
+//! | Trace | Unless |
+//! |---|---|
+//! | A backup | A `destroy` gave it up, or it is a local snapshot from another kubeconfig context |
+//! | A store that cannot be searched | |
+//! | A Released volume of one of the stack's PVCs | A `destroy` gave it up |
+//! | Another stack of the same Helm release | The release still has that stack |
 
 use crate::{
     desired::Desired,
     plan::{
-        Action, Cost, Draft, Ending, Step, Warning, WarningCode, data::backup_choice,
+        Action, Cost, Draft, Ending, Step, Warning, WarningCode,
+        data::{backup_choice, released_volumes},
         model::facts::recorded_cluster,
     },
-    value::message::message,
+    stack::helm::Release,
+    value::message::{Message, message},
     world::{
         observed::{EMPTY_REVISION, Effort, KnownSnapshot, Live, Lookup},
         rules::backup_choice::BackupAssessment,
@@ -63,12 +69,42 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     if !creates_empty_cluster(plan, live) {
         return;
     }
-    let Some(warning) = lost_data_warning(live) else {
+    let traces = Vec::from_iter(
+        describe_lost_backups(live).into_iter().chain(released_volumes::describe_lost(desired, live)),
+    );
+    if traces.is_empty() {
         plan.warnings.extend(unchecked_warning(live).or_else(|| other_backups_warning(desired, live)));
+    }
+    require_consent(plan, traces);
+}
+
+/// Like [`check`], for the trace that depends on the stack file: the Helm release has applied a stack with another
+/// name, and seems to have renamed it.
+pub fn check_helm_release(plan: &mut Draft, file_text: &str, live: &Live) {
+    let Some(release) = Release::of(file_text).filter(|_| creates_empty_cluster(plan, live)) else { return };
+    let is_replaced = |file: &str| Release::of(file).is_some_and(|other| release.may_replace(&other));
+    let replaced = live.other_stack_files.iter().filter(|(_, file)| is_replaced(file));
+    let traces = replaced.map(|(stack, _)| {
+        message!(
+            "the data of Helm release {release} is in the stack `{stack}`, and is not moved. If you have changed \
+             `stack.name` or the chart's alias, change it back",
+            release = release.name,
+            stack,
+        )
+    });
+    require_consent(plan, traces.collect());
+}
+
+fn require_consent(plan: &mut Draft, traces: Vec<Message>) {
+    if traces.is_empty() {
         return;
-    };
-    plan.warnings.push(warning);
-    if let Some(step) = plan.steps.iter_mut().find(|step| step.begins_bootstrap()) {
+    }
+    let traces = Message::join(traces, ". Also, ");
+    let warning = message!("this plan creates an EMPTY cluster, but {traces}", traces);
+    plan.warnings.push(WarningCode::EmptyClusterDespiteBackups.warning(warning));
+    if !plan.replaces_lost_cluster()
+        && let Some(step) = plan.steps.iter_mut().find(|step| step.begins_bootstrap())
+    {
         step.costs.push(Cost::Rollback);
     }
 }
@@ -86,22 +122,19 @@ impl Draft {
     }
 }
 
-fn lost_data_warning(live: &Live) -> Option<Warning> {
+fn describe_lost_backups(live: &Live) -> Option<Message> {
     let lost = backup_choice::backups_of_lost_data(live);
-    let message = match backup_choice::help_for_choices(&BackupAssessment::of(&lost)) {
-        Some(help) => message!(
-            "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
-             that data back, {help}",
-            help,
-        ),
-        None if lost.effort == Some(Effort::Thorough) => message!(
-            "this plan creates an EMPTY cluster, and cannot tell whether an earlier cluster has snapshots: \
-             {why}. Once that is fixed, a new stack needs no allowance",
+    match backup_choice::help_for_choices(&BackupAssessment::of(&lost)) {
+        Some(help) => {
+            Some(message!("there are snapshots of an earlier cluster. To get that data back, {help}", help))
+        }
+        None if lost.effort == Some(Effort::Thorough) => Some(message!(
+            "cannot tell whether an earlier cluster has snapshots: {why}. Once that is fixed, a new stack needs \
+             no allowance",
             why = lost.unread.as_ref()?,
-        ),
-        None => return None,
-    };
-    Some(WarningCode::EmptyClusterDespiteBackups.warning(message))
+        )),
+        None => None,
+    }
 }
 
 fn unchecked_warning(live: &Live) -> Option<Warning> {
@@ -117,7 +150,7 @@ fn other_backups_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     snapshot(desired, live)?;
     Some(WarningCode::EmptyClusterAfterDestroy.warning(message!(
         "this plan creates an empty cluster. There are snapshots of a stack with this name that was \
-         destroyed, or is in another Kubernetes cluster. To start with that data instead, {help}",
+         destroyed, or is in another kubeconfig context. To start with that data instead, {help}",
         help = backup_choice::help(desired, live)?,
     )))
 }
@@ -130,7 +163,8 @@ pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
             .iter()
             .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
     };
-    let deletes_data =
-        plan.resolved_intent.end == Some(Ending::Destroy) && !plan.grants().deleted_pvcs().is_empty();
+    // An interrupted run may already have deleted the data, after saving its final snapshot.
+    let had_data = !plan.grants().deleted_pvcs().is_empty() || plan.saved.is_some();
+    let deletes_data = plan.resolved_intent.end == Some(Ending::Destroy) && had_data;
     if deletes_data { plan.steps.iter().position(ends_install) } else { None }
 }

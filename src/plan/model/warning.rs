@@ -138,7 +138,7 @@ warning_codes! {
         EmptyClusterBesideAdopted: Requested,
         /// A new stack is created beside the data of a stack that may have been renamed.
         EmptyClusterBesideOtherData: Requested,
-        /// An empty cluster is bootstrapped although snapshots of an earlier cluster exist, or cannot be ruled out.
+        /// An empty cluster is bootstrapped although an earlier cluster has left traces, such as snapshots or volumes.
         EmptyClusterDespiteBackups: NeedsRollback,
         /// Clients are let into a new cluster before all of its keys are restored.
         KeyRestoreUnfinished: NeedsRollback,
@@ -440,7 +440,7 @@ warning_codes! {
         AdoptionChangesUser: Informs,
         CaRotationInProgress: Informs,
         ClusterTokenIgnored: Informs,
-        /// An empty cluster is bootstrapped beside the snapshots of a destroyed stack, or of another Kubernetes cluster.
+        /// An empty cluster is bootstrapped beside the snapshots of a destroyed stack, or of another kubeconfig context.
         EmptyClusterAfterDestroy: Informs,
         FinalSnapshotSaved: Informs,
         GeneratedPasswordKept: Informs,

@@ -4,7 +4,7 @@
 //! second, empty cluster.
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, Names, parse_applied_stack},
     plan::{Warning, WarningCode},
     value::quantity::count,
     world::observed::{Live, Lookup},
@@ -17,7 +17,8 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
         return None;
     }
     // An adopted stack has its own warning.
-    let is_unexplained = |stack: &str| !live.adopted_stacks.contains(stack) && !is_described(stack);
+    let is_unexplained =
+        |stack: &str| !adopted_stacks(live).any(|adopted| adopted == stack) && !is_described(stack);
     let others = live.other_stacks.iter().filter(|(stack, _)| is_unexplained(stack));
     let others: Vec<String> =
         others.map(|(stack, pvcs)| describe_stack_with_pvc_count(stack, *pvcs)).collect();
@@ -47,7 +48,7 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
 /// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
 /// this tool's Helm chart under a release name that differs from the adopted stack's name.
 pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<Warning> {
-    let adopted = Vec::from_iter(live.adopted_stacks.iter().map(|stack| format!("`{stack}`")));
+    let adopted = Vec::from_iter(adopted_stacks(live).map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {
         WarningCode::EmptyClusterBesideAdopted.warning(format!(
             "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the \
@@ -57,6 +58,13 @@ pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Optio
             adopted.join(" or ")
         ))
     })
+}
+
+/// Returns the other stacks whose last applied file has an `[inherited]` section.
+fn adopted_stacks(live: &Live) -> impl Iterator<Item = &str> {
+    let is_adopted =
+        |file: &str| parse_applied_stack(file).is_some_and(|stack| !Names::of(&stack).inherited.is_nothing());
+    live.other_stack_files.iter().filter(move |(_, file)| is_adopted(file)).map(|(stack, _)| stack.as_str())
 }
 
 fn describe_stack_with_pvc_count(stack: &str, pvcs: usize) -> String {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::value::{install::InstallMark, member::Id};
+use crate::value::{install::InstallMark, kubernetes_cluster::KubernetesCluster, member::Id};
 
 /// A revision, and the approximate time at which it was current.
 pub type Moment = (i64, Timestamp);
@@ -20,8 +20,19 @@ pub struct Ancestry {
     pub(crate) marks: BTreeMap<String, Vec<InstallMark>>,
     /// The names of the snapshots and timelines whose data a `destroy` has since deleted on purpose.
     pub destroyed: BTreeSet<String>,
-    /// The UID of the Kubernetes cluster that each local snapshot came from, by its path, if that was recorded.
-    pub kubernetes_clusters: BTreeMap<String, String>,
+    /// The `destroy` runs that have deleted the stack's data, except for those that a restore has followed.
+    pub destroys: Vec<Destroy>,
+    /// The Kubernetes cluster that each local snapshot came from, by its path, if that was recorded.
+    pub kubernetes_clusters: BTreeMap<String, KubernetesCluster>,
+}
+
+/// A `destroy` that deleted a stack's data.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Destroy {
+    /// When the data was deleted.
+    pub at: Timestamp,
+    /// The UID of the stack's Kubernetes cluster, if it could be read.
+    pub kubernetes_cluster: Option<String>,
 }
 
 /// A period in which the streamer missed revisions.

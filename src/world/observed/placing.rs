@@ -60,6 +60,9 @@ pub struct Volume {
     /// Whether the PVC named in `pvc` was deleted. A new PVC may have the same name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
+    /// When the volume entered its current phase, if known. Not serialized.
+    #[serde(skip)]
+    pub phase_since: Option<jiff::Timestamp>,
     /// Whether the volume is `Available` and not reserved for a PVC.
     pub free: bool,
     /// Whether more volumes are provisioned dynamically, so that a PVC does not need an existing free volume.

@@ -104,6 +104,14 @@ pub struct Pod {
 }
 
 impl Pod {
+    /// Whether etcd has exited in good order, and has not started again. Unless etcd has PID 1, it ends a clean shutdown
+    /// by raising SIGTERM again, which gives the exit code 143.
+    pub(crate) fn has_shut_down(&self) -> bool {
+        self.last_exit
+            .as_ref()
+            .is_some_and(|exit| exit.restarted_at.is_none() && [0, 143].contains(&exit.code))
+    }
+
     /// Whether etcd is running and the pod is not being deleted.
     pub(crate) fn is_running(&self) -> bool {
         self.phase == "Running" && self.problem.is_none() && !self.terminating

@@ -4,7 +4,9 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Ancestry, Live, Lookup};
-use crate::value::{member::Id, message::Message, point::format_utc_seconds};
+use crate::value::{
+    kubernetes_cluster::KubernetesCluster, member::Id, message::Message, point::format_utc_seconds,
+};
 
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
@@ -76,9 +78,19 @@ impl Snapshots {
         self.ancestry.timelines.extend(ancestry.timelines);
         self.ancestry.marks.extend(ancestry.marks);
         self.ancestry.destroyed.extend(ancestry.destroyed);
+        self.ancestry.destroys.extend(ancestry.destroys);
         self.ancestry.kubernetes_clusters.extend(ancestry.kubernetes_clusters);
         let choices = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
         self.ancestry.choice = choices.max_by_key(|choice| (choice.at, choice.left.len()));
+    }
+
+    /// Leaves out the local snapshots that are known to be those of a stack in a cluster other than `here`.
+    pub(crate) fn without_unrelated(mut self, here: Option<&KubernetesCluster>) -> Self {
+        self.found.retain(|backup| {
+            let both = self.ancestry.kubernetes_clusters.get(&backup.path).zip(here);
+            !both.is_some_and(|(saved_in, here)| saved_in.is_unrelated_to(here))
+        });
+        self
     }
 
     /// Returns the message for when no snapshot was found, with the locations searched and any listing error.

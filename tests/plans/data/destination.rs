@@ -13,7 +13,10 @@ use etcdctl_stack::{
     },
 };
 
-use super::ending::{DELETES_DATA, begun, destroyed, stop};
+use super::{
+    ending::{DELETES_DATA, begun, destroyed, stop},
+    vanished::planned_by_helm,
+};
 use crate::{
     harness::{
         records::{run, snapshot},
@@ -113,6 +116,45 @@ fn ci_runner_allows_a_plan_that_keeps_every_pvc_and_the_version() {
 }
 
 #[test]
+fn no_default_directory_that_will_vanish_is_relied_on_but_a_named_one_is() {
+    let world = destroyed(World::wanting(DELETES_DATA), &[]);
+    for lifetime in [Lifetime::Temporary, Lifetime::Container] {
+        let default = Destination { lifetime, ..runner() };
+        assert_eq!(reasons(&planned_for(&world, default.clone()))[0].0, "plan::no_snapshot");
+        let named = Destination { from: SnapshotDirOrigin::Variable, ..default };
+        assert_eq!(reasons(&planned_for(&world, named)), []);
+    }
+}
+
+#[test]
+fn helm_preview_says_whether_the_snapshot_outlasts_the_job() {
+    let world = World::of(5, SCALE_DOWN);
+    for (pvc, place) in
+        [("", "deleted with the Job"), ("orders-snapshots", "saved to PVC `orders-snapshots`")]
+    {
+        let header = format!("# Applied by the Helm release shop.\n# {{\"snapshot_pvc\":\"{pvc}\"}}\n");
+        warns_of(&planned_by_helm(&world, &header), place);
+    }
+}
+
+#[test]
+fn restore_of_a_cluster_that_is_down_waits_for_no_bucket_even_if_strict() {
+    let strict = Destination { is_strict: true, ..runner() };
+    let route =
+        |world: &World| strict.route(&planned_for(world, strict.clone()), &world.desired, &world.observed());
+    let mut world = World::applied(BUCKET);
+    world.intent.restore = snapshot();
+    assert_eq!(route(&world), Route::ByPod(Fallback::Stop));
+
+    world.members = Members::NotRunning;
+    assert_eq!(route(&world), Route::AfterOutage);
+
+    // The snapshot may be the only copy of that member's data, so the bucket is tried first.
+    world.pvcs()[1].terminating = true;
+    assert_eq!(route(&world), Route::ByPod(Fallback::KeepLocal));
+}
+
+#[test]
 fn strict_scale_down_does_not_depend_on_an_upload_from_this_machine() {
     let world = World::of(5, &format!("{SCALE_DOWN}[backup]\nbucket = 's3://backups'\n"));
     let strict = Destination { is_strict: true, ..runner() };
@@ -127,8 +169,8 @@ fn strict_scale_down_does_not_depend_on_an_upload_from_this_machine() {
 fn failed_upload_only_falls_back_to_the_disk_of_a_ci_runner_if_the_pvcs_are_kept() {
     let without_image = "[backup]\nbucket = 's3://backups'\n";
     for (file, route, must_upload) in [
-        (format!("{DELETES_DATA}{BUCKET}"), Route::ByPod(Fallback::StopOnCiRunner), false),
-        (format!("{DELETES_DATA}{without_image}"), Route::ThroughHere(Fallback::StopOnCiRunner), true),
+        (format!("{DELETES_DATA}{BUCKET}"), Route::ByPod(Fallback::StopAsFolderVanishes), false),
+        (format!("{DELETES_DATA}{without_image}"), Route::ThroughHere(Fallback::StopAsFolderVanishes), true),
         (BUCKET.to_owned(), Route::ByPod(Fallback::KeepLocal), false),
         (without_image.to_owned(), Route::ThroughHere(Fallback::KeepLocal), false),
     ] {

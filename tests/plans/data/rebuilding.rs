@@ -89,10 +89,10 @@ fn rebuild_reads_the_volumes_after_the_members_stop_and_needs_no_rollback() {
 }
 
 #[test]
-fn resumed_rebuild_reads_the_volumes_again() {
-    let mut world = stopped();
-    world.journal().run.as_mut().unwrap().resolved_intent.read = [("orders-0".to_owned(), Some(7))].into();
-    assert_eq!(volumes_read(&world.unblocked_plan()), ["orders-0", "orders-1", "orders-2"]);
+fn resumed_rebuild_first_starts_the_members_so_that_they_replay_their_logs() {
+    let plan = stopped().unblocked_plan();
+    assert!(volumes_read(&plan).is_empty() && plan.resolved_intent.owes_rebuild());
+    assert!(plan.steps[0].title.starts_with("replicas 0 -> 3"), "{}", plan.steps[0].title);
 }
 
 #[test]

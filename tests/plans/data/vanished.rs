@@ -1,10 +1,10 @@
-//! Plans that would create an empty cluster, although an earlier cluster may have left backups.
+//! Plans that would create an empty cluster, although an earlier cluster has left traces.
 
 use etcdctl_stack::{
-    plan::{Allowances, Caller, PlanInputs, PlannedFile, WarningCode, plan},
+    plan::{Allowances, Caller, Plan, PlanInputs, PlannedFile, WarningCode, destination::Destination, plan},
     stack::parse_and_check,
-    value::member::Id,
-    world::observed::{Effort, KnownSnapshot, Lookup},
+    value::{kubernetes_cluster::KubernetesCluster, member::Id},
+    world::observed::{Destroy, Effort, KnownSnapshot, Lookup, Target, Volume},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -14,6 +14,7 @@ use crate::harness::{
     warnings::warns_of,
     worlds::{NOW, World, stack_file},
 };
+use crate::members::room::volume;
 
 const MONDAY: &str = "/backups/monday.db";
 
@@ -68,16 +69,59 @@ fn snapshot_of_destroyed_data_needs_no_consent_but_a_later_snapshot_does() {
 }
 
 #[test]
-fn local_snapshot_needs_consent_unless_it_is_known_to_be_from_another_kubernetes_cluster() {
-    let needs_consent_in = |cluster_uid: Lookup<String>| {
+fn local_snapshot_needs_consent_unless_it_is_known_to_be_from_another_context() {
+    let needs_consent_for = |saved_in: KubernetesCluster| {
         let mut world = lost(40);
-        world.live.snapshots.ancestry.kubernetes_clusters.insert(MONDAY.to_owned(), "staging".to_owned());
-        world.live.target.cluster_uid = cluster_uid;
+        world.live.snapshots.ancestry.kubernetes_clusters.insert(MONDAY.to_owned(), saved_in);
+        world.live.target =
+            Target { context: "production".to_owned(), cluster_uid: Lookup::Found("new".to_owned()) };
         needs_consent(&world)
     };
-    assert!(needs_consent_in(Lookup::Found("staging".to_owned())));
-    assert!(needs_consent_in(Lookup::Failed("forbidden".to_owned())));
-    assert!(!needs_consent_in(Lookup::Found("production".to_owned())));
+    assert!(needs_consent_for(KubernetesCluster::new("new", "another name for production")));
+    assert!(needs_consent_for(KubernetesCluster::new("old", "production")), "the cluster was rebuilt");
+    assert!(needs_consent_for(KubernetesCluster::parse("v1.old").unwrap()));
+    assert!(!needs_consent_for(KubernetesCluster::new("other", "staging")));
+}
+
+fn released(pvc: &str) -> Volume {
+    let pvc = Some(format!("etcd-orders/{pvc}"));
+    Volume { name: "old".to_owned(), pvc, released: true, phase_since: Some(NOW), ..volume(1, false) }
+}
+
+#[test]
+fn released_volume_of_the_stack_needs_consent_unless_a_destroy_gave_it_up() {
+    let mut world = World::with_namespace();
+    world.live.released_volumes = vec![released("data-billing-0")];
+    assert!(!needs_consent(&world));
+
+    world.live.released_volumes = vec![released("data-orders-1")];
+    assert!(needs_consent(&world));
+    warns_of(&world.plan(), "kubectl patch pv old");
+    for (hours_later, is_needed) in [(-1, true), (0, false)] {
+        let at = NOW + SignedDuration::from_hours(hours_later);
+        world.live.snapshots.ancestry.destroys = vec![Destroy { at, kubernetes_cluster: None }];
+        assert_eq!(needs_consent(&world), is_needed);
+    }
+}
+
+#[test]
+fn empty_cluster_needs_consent_if_the_helm_release_has_renamed_its_stack() {
+    let header = |release: &str, alias: &str, revision: u8| {
+        format!(
+            "# Applied by the Helm release {release}.\n# {}\n",
+            json!({ "values": alias, "revision": revision })
+        )
+    };
+    let needs_consent_beside = |other: String| {
+        let mut world = World::with_namespace();
+        world.live.other_stack_files.insert("old".to_owned(), other);
+        planned_by_helm(&world, &header("shop", "etcd.", 2)).needs().rollback
+    };
+    assert!(needs_consent_beside(header("shop", "etcd.", 1)));
+    assert!(needs_consent_beside(header("shop", "etcd.", 2)), "under Argo CD, the revision never changes");
+    assert!(needs_consent_beside(header("shop", "store.", 1)), "the alias has changed");
+    assert!(!needs_consent_beside(header("shop", "store.", 2)), "the release has both stacks");
+    assert!(!needs_consent_beside(header("billing", "etcd.", 1)));
 }
 
 #[test]
@@ -94,7 +138,12 @@ fn restore_needs_no_consent_for_a_later_snapshot_from_another_kubernetes_cluster
         ..monday
     });
     assert!(needs_consent(&world));
-    world.live.snapshots.ancestry.kubernetes_clusters.insert(path, "staging".to_owned());
+    world
+        .live
+        .snapshots
+        .ancestry
+        .kubernetes_clusters
+        .insert(path, KubernetesCluster::new("other", "staging"));
     assert!(!needs_consent(&world));
 }
 
@@ -112,16 +161,25 @@ fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
 
 /// Returns the warning that names the Helm token for the plan.
 pub fn helm_token(world: &World) -> String {
-    let text = format!("# Applied by the Helm release shop.\n# {{}}\n{}", stack_file(""));
+    let planned = planned_by_helm(world, "# Applied by the Helm release shop.\n# {}\n");
+    let warning = planned.warnings.iter().find(|warning| warning.code == WarningCode::HelmNeedsAllowance);
+    warning.expect("a token").message.text()
+}
+
+/// Previews a Helm release whose stack file has this header.
+pub fn planned_by_helm(world: &World, header: &str) -> Plan {
+    let text = format!("{header}{}", stack_file(""));
     let checked = parse_and_check("helm:etcd-orders/orders", &text).expect("a valid file");
     let file =
         PlannedFile { path: "helm:etcd-orders/orders", text: &text, checked: &checked, sibling_stacks: None };
-    let caller = Caller { helm_allowances: Some(Allowances::default()), ..Caller::default() };
+    let caller = Caller {
+        helm_allowances: Some(Allowances::default()),
+        destination: Some(Destination::default()),
+        ..Caller::default()
+    };
     let observed = world.observed();
     let inputs = PlanInputs::new(&world.desired, &observed, &world.intent, NOW);
-    let planned = plan(PlanInputs { file: Some(file), caller: Some(&caller), ..inputs });
-    let warning = planned.warnings.iter().find(|warning| warning.code == WarningCode::HelmNeedsAllowance);
-    warning.expect("a token").message.text()
+    plan(PlanInputs { file: Some(file), caller: Some(&caller), ..inputs })
 }
 
 #[test]

@@ -42,6 +42,7 @@ fn tied_to(name: &str) -> Guard {
         name: "local-1".into(),
         pvc: Some("etcd-orders/data-orders-1".into()),
         released: false,
+        phase_since: None,
         free: false,
         on_demand: true,
         emptied: true,

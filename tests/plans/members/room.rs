@@ -47,6 +47,7 @@ pub fn volume(number: usize, free: bool) -> Volume {
         json!({ "key": "kubernetes.io/hostname", "operator": "In", "values": [format!("node-{number}")] });
     Volume {
         released: false,
+        phase_since: None,
         name: format!("volume-{number}"),
         pvc: (!free).then(|| format!("etcd-orders/data-orders-{}", number - 1)),
         free,

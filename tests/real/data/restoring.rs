@@ -2,7 +2,7 @@
 
 use std::{
     fs,
-    process::{Command, Stdio},
+    process::{Child, Command, Stdio},
 };
 
 use serde_json::Value;
@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::harness::{
     amid::names_one_of,
     changing::{bootstrapped, members},
-    killing::{When, apply_killed, killed_after_each_step, killed_in},
+    killing::{When, apply_killed, kill, killed_after_each_step, killed_in},
     kubernetes::{Ended, Place, run, says, wait_until},
     load::Load,
     snapshots::{ALLOWED, has, saved},
@@ -147,6 +147,22 @@ fn soak_undo_that_cannot_raise_the_revision_can_be_repeated_and_a_redo_ends_watc
     place.is_settled(1);
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_undo_does_not_copy_the_database_of_a_member_that_was_killed() {
+    let place = Place::applied("killed", &format!("{}[pod]\ntermination_grace = '1s'\n", members(1)));
+    let file = saved(&place);
+    place.put(&["key", "new"]);
+    place.apply(&[&["--restore", &file], &ALLOWED[..]].concat());
+    failed_undo_serves_the_earlier_data(&place);
+    // etcd waits several seconds for an open watch to end, which is longer than its grace period.
+    let (mut watch, _) = start_watch(&place);
+    let undo = place.tool("apply", &UNDO);
+    kill(&mut watch);
+    says(&undo.expect(5), &["did not shut down cleanly"]);
+    assert_eq!([has(&place, "key"), place.data_directory()], ["watched".to_owned(), place.named_directory()]);
+}
+
 fn failed_undo_serves_the_earlier_data(place: &Place) {
     // The pod that reads a volume has a deadline, and the members have none.
     place.kubectl(&["create", "quota", "no-jobs", "--hard=pods=0", "--scopes=Terminating"]).expect(0);
@@ -165,14 +181,15 @@ fn repeated_undo_keeps_later_writes(place: &Place) {
     assert_eq!(has(place, "key"), "between");
 }
 
-fn redo_ends_a_watch(place: &Place) {
+/// Returns a running watch, and the flag for the revision that it has started from.
+fn start_watch(place: &Place) -> (Child, String) {
     place.start_client();
     let written = place.etcdctl(&["put", "key", "watched", "-w", "json"]).expect(0).json();
     let from = format!("--rev={}", written["header"]["revision"]);
-    let service = format!("--endpoints=https://watched.{}.svc:2379", place.namespace);
+    let service = format!("--endpoints=https://{}.{}.svc:2379", place.name, place.namespace);
     let log = place.file.with_file_name("watch.log");
     // The watch ends with its pod, even if this test fails.
-    let mut watch = Command::new("kubectl")
+    let watch = Command::new("kubectl")
         .args(["-n", &place.namespace, "exec", "client", "--", "/usr/local/bin/etcdctl", "watch", "key"])
         .args([&from, &service, "--cacert=/tls/ca.crt", "--cert=/tls/tls.crt", "--key=/tls/tls.key"])
         .stdout(fs::File::create(&log).expect("a writable folder"))
@@ -182,7 +199,11 @@ fn redo_ends_a_watch(place: &Place) {
     wait_until("the watch has caught up", 60, || {
         fs::read_to_string(&log).is_ok_and(|seen| seen.contains("watched"))
     });
+    (watch, from)
+}
 
+fn redo_ends_a_watch(place: &Place) {
+    let (mut watch, from) = start_watch(place);
     place.tool("apply", &UNDO).expect(0);
     assert_eq!(has(place, "key"), "restored");
     wait_until("the watch ends", 180, || watch.try_wait().expect("our own child").is_some());

@@ -51,6 +51,12 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
         says(&refused, &["backup.bucket", "--snapshot-dir", "--skip-snapshot --allow-downtime"]);
     }
     in_ci(&place, SECRET, "destroy", &DESTROY).expect(3);
+    let temporary = std::env::temp_dir().join("state").display().to_string();
+    for (variable, value) in
+        [("TF_BUILD", "True"), ("KUBERNETES_SERVICE_HOST", "a"), ("XDG_STATE_HOME", &temporary)]
+    {
+        says(&run(place.command("destroy", &DESTROY).env(variable, value)).expect(3), &["plan::no_snapshot"]);
+    }
 
     // Without `backup.image`, this machine uploads the snapshot.
     place.write(&file("3.6.18", &bucket(&server)));
@@ -63,7 +69,7 @@ fn soak_ci_runner_neither_upgrades_nor_destroys_until_the_snapshot_gets_to_the_b
 
     // If neither a pod nor this machine can upload the snapshot, the copy on the runner is not enough.
     place.write(&file("3.6.18", &format!("{}image = 'localhost/no-such-tool:1'\n", bucket(&server))));
-    says(&in_ci(&place, "wrong", "destroy", &DESTROY).expect(5), &["CI runner"]);
+    says(&in_ci(&place, "wrong", "destroy", &DESTROY).expect(5), &["outlasts this run"]);
     assert_ne!(place.uid("pvc", "data-runner-0"), "");
 
     place.write(&file("3.6.18", ""));

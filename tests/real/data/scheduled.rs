@@ -131,7 +131,7 @@ fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_
     assert!(!place.file.with_file_name("etcdctl-stack").exists(), "a snapshot went through this machine");
 
     place.write(&file("localhost/no-such-tool:1"));
-    says(&tool("backup", &["--no-drill"]).expect(0), &["so it goes through this machine", "s3://backups/"]);
+    says(&tool("backup", &["--no-drill"]).expect(0), &["goes through this machine", "s3://backups/"]);
     let relayed = applying(&["--restore", saved]).ends_with(0);
     assert!(relayed.contains("goes through this machine") && relayed.contains("saved s3://"), "{relayed}");
 

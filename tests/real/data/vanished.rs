@@ -58,6 +58,42 @@ fn lost_stack_starts_empty_only_with_consent_and_does_not_count_the_old_snapshot
     says(&after_destroy, &["was destroyed"]);
 }
 
+/// Changes the files that say which Kubernetes cluster the local snapshots came from, by their last two parts.
+fn move_snapshots_to(place: &Place, change: impl Fn([&str; 2]) -> String) {
+    let files =
+        fs::read_dir(place.file.with_file_name("etcdctl-stack/snapshots")).expect("snapshots").flatten();
+    for file in Vec::from_iter(files) {
+        let path = file.path().display().to_string();
+        let Some((start, cluster)) = path.split_once(".kubernetes.v2.") else { continue };
+        let cluster = change(cluster.split_once('.').expect("a UID and a context").into());
+        fs::rename(&path, format!("{start}.kubernetes.v2.{cluster}")).expect("our own file");
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_latest_finds_a_final_snapshot_but_does_not_choose_between_kubernetes_clusters() {
+    let place = Place::applied("fleet", ONE_MEMBER);
+    place.put(&["who", "production"]);
+    place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
+    place.apply(&["--restore", "latest"]);
+    assert_eq!(has(&place, "who"), "production");
+
+    // The restore has brought back what the `destroy` gave up, and a rebuilt cluster keeps its context.
+    place.deletes_its_namespace();
+    place.refuses_to_start_empty().expect("a restore command");
+    move_snapshots_to(&place, |[_, context]| format!("before-the-disaster.{context}"));
+    let restore = place.refuses_to_start_empty().expect("a restore command");
+    move_snapshots_to(&place, |_| "production.elsewhere".to_owned());
+    place.tool("plan", &[]).expect(0);
+
+    place.types(&restore).expect(0);
+    place.put(&["who", "staging"]);
+    saved(&place);
+    place.deletes_its_namespace();
+    says(&place.tool("plan", &["--restore", "latest"]).expect(1), &["in Kubernetes cluster production"]);
+}
+
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_bucket_that_only_a_pod_can_read_is_searched_before_an_empty_bootstrap() {
@@ -103,16 +139,17 @@ fn add_older_copies(server: &Server, snapshot: &str, ages: Range<i64>) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_missing_bucket_counts_as_empty_and_requests_do_not_grow_with_the_number_of_snapshots() {
+fn soak_missing_bucket_stops_an_empty_cluster_and_requests_do_not_grow_with_the_number_of_snapshots() {
     skip_unless_may_break!("a bucket");
     let server = server();
     let bucket = server.dir.path().join("backups");
     fs::remove_dir(&bucket).expect("an empty bucket");
     let mut place = Place::new("many", &with_bucket(&server, ""));
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
-    says(&place.apply(&[]), &["NoSuchBucket"]);
+    says(&place.tool("apply", &["--auto-approve"]).expect(3), &["NoSuchBucket"]);
 
     fs::create_dir(&bucket).expect("a writable folder");
+    place.apply(&[]);
     place.put(&["who", "first"]);
     let snapshot = saved(&place);
     let [few, many] = [1..50, 50..5000].map(|ages| {

@@ -73,7 +73,8 @@ impl Place {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let number = COUNTER.fetch_add(1, Ordering::Relaxed);
         let namespace = format!("test-{name}-{}-{number}", std::process::id());
-        let dir = tempfile::tempdir().expect("a temporary folder");
+        let homes = std::env::var_os("CLUSTER_HOMES").unwrap_or_else(|| env!("CARGO_TARGET_TMPDIR").into());
+        let dir = tempfile::tempdir_in(homes).expect("a temporary folder");
         let file = dir.path().join("stack.toml");
         let program = env!("CARGO_BIN_EXE_etcdctl-stack").into();
         let place = Place { namespace, name: name.to_owned(), file, program, dir, variables: Vec::new() };

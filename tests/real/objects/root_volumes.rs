@@ -11,7 +11,7 @@ use crate::harness::{
 };
 
 /// The folder of a member's volume.
-fn volume_dir(place: &Place, ordinal: usize) -> PathBuf {
+pub fn volume_dir(place: &Place, ordinal: usize) -> PathBuf {
     place.file.with_file_name(format!("volume-{ordinal}"))
 }
 

@@ -73,6 +73,7 @@ impl<'a> Trial<'a> {
             "list poddisruptionbudgets.policy" => {
                 self.status_says("not allowed to list PodDisruptionBudgets")
             }
+            "watch pods" => self.cannot_finish_an_undo(),
             "list events" => !self.fails_with_an_event(),
             "list controllerrevisions.apps" => says(&self.takes_back(), "RESTART of 1 member"),
             _ if permission.verb == "delete"
@@ -113,6 +114,16 @@ impl<'a> Trial<'a> {
         let is_unchecked = self.status_says("not allowed to list NetworkPolicies");
         self.place.write(LEAST);
         is_unchecked
+    }
+
+    /// Whether the second phase of `--restore previous` stops before it stops a member.
+    fn cannot_finish_an_undo(&self) -> bool {
+        let restored = self.place.beside("restored", "[cluster]\nmembers = 1\n");
+        restored.apply(&[]);
+        restored.tool("backup", &[]).expect(0);
+        restored.apply(&["--restore", "latest", "--allow-downtime", "--allow-rollback"]);
+        let undo = ["--restore", "previous", "--allow-downtime", "--allow-rollback", "--auto-approve"];
+        says(&self.who.tool_on(&restored, "apply", &undo).expect(5), "`watch` permission")
     }
 
     fn status_says(&self, words: &str) -> bool {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
@@ -18,21 +18,23 @@ use crate::{
         UNFINISHED, Verdict, describe, describe_unready_streamer, describe_untested, egress_hint,
     },
     value::{
-        object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY, streamer::is_rolled_out,
-        transfer::Update,
+        message::message, object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY,
+        streamer::is_rolled_out, transfer::Update,
     },
     world::{
-        observed::{Effort, FailedTest, KnownSnapshot, ancestry::Choice},
+        observed::{Effort, FailedTest, KnownSnapshot, Snapshots, ancestry::Choice},
         rules::{
             backup_choice::BackupAssessment,
             pvcs::disk_waits::describe_start_wait,
-            restorer::{Progress, progress},
+            restorer::{Progress, Task, progress},
         },
     },
 };
 
 /// How long a pod that has started may go without making progress.
 const POD_IDLE_TIMEOUT: Duration = Duration::from_secs(45);
+/// How long the bucket may take to answer when a run leaves an optional note there.
+const NOTE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The timeout for the backup test, once its pod is admitted.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -63,8 +65,14 @@ impl LiveWorld {
         let stack = &self.helper_pod_runner()?.desired.stack;
         let dir = self.snapshot_dir().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
-            let in_bucket = search::in_bucket(stack, Effort::Quick).await;
-            let backups = search::with_local_snapshots(in_bucket, stack, dir).await;
+            let silence =
+                || message!("the bucket did not answer within {seconds} s", seconds = NOTE_TIMEOUT.as_secs());
+            let in_bucket = timeout(NOTE_TIMEOUT, search::in_bucket(stack, Effort::Quick))
+                .await
+                .unwrap_or_else(|_| Snapshots { unread: Some(silence()), ..Snapshots::default() });
+            let backups = search::with_local_snapshots(in_bucket, stack, dir)
+                .await
+                .without_unrelated(self.reader.kubernetes_cluster().await.as_ref());
             // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
             // revision.
             let (cluster_id, revision) = self.client(via).await?.cluster_id_and_revision().await?;
@@ -86,7 +94,10 @@ impl LiveWorld {
             };
             let why = match backups.unread {
                 Some(why) => Some(why),
-                None => bucket.record(&choice).await.err().map(|error| error.message()),
+                None => match timeout(NOTE_TIMEOUT, bucket.record(&choice)).await {
+                    Ok(recorded) => recorded.err().map(|error| error.message()),
+                    Err(_) => Some(silence()),
+                },
             };
             Ok(why.map(|why| (choice, why)))
         });
@@ -97,7 +108,7 @@ impl LiveWorld {
                 // adds the backups that it finds in the bucket.
                 choice.left = choice.left.into_iter().take(500).collect();
                 let pod = choice_recording_pod(stack, &self.names, &serde_json::json!(choice));
-                match self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?).await {
+                match self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?, Task::Note).await {
                     Ok(()) => Ok(()),
                     Err(Setback::NotStarted(why)) => Err(refused(why)),
                     Err(Setback::Unfinished) => Err(refused(UNFINISHED)),
@@ -118,7 +129,7 @@ impl LiveWorld {
             let journal = self.reader.object(&self.names.journal()).await;
             let install = journal.found().and_then(|journal| journal.uid().zip(journal.created()));
             let (install, since) = install.ok_or_else(|| refused("the journal cannot be read"))?;
-            let kubernetes_cluster = self.reader.cluster_uid().await;
+            let kubernetes_cluster = self.reader.kubernetes_cluster().await.map(|cluster| cluster.uid);
             let mark = DestroyMark { at: self.now(), since, install: install.to_owned(), kubernetes_cluster };
             for store in stores {
                 match store.mark_destroyed(&mark).await {
@@ -255,23 +266,21 @@ impl LiveWorld {
     /// kept offline. Only a streamer cannot work without the key.
     async fn run_test_pod(&self, pod: &Object) -> Result<(), Setback> {
         let is_key_optional = self.helper_pod_runner()?.desired.streamer.is_none();
-        match self.run_bucket_pod(pod).await {
+        match self.run_bucket_pod(pod, Task::Ask).await {
             Err(Setback::Failed(failure))
                 if is_key_optional && backup::reports_missing_key(&failure.to_string()) =>
             {
-                self.run_bucket_pod(&without_decryption(pod)).await
+                self.run_bucket_pod(&without_decryption(pod), Task::Ask).await
             }
             tested => tested,
         }
     }
 
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
-    async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Setback> {
+    async fn run_bucket_pod(&self, pod: &Object, task: Task) -> Result<(), Setback> {
+        let time = if task == Task::Note { NOTE_TIMEOUT } else { POD_IDLE_TIMEOUT };
         let done = self
-            .delete_pod_then_run(
-                &pod.key,
-                self.helper_pod_runner()?.run_pod_to_completion(pod, POD_IDLE_TIMEOUT),
-            )
+            .delete_pod_then_run(&pod.key, self.helper_pod_runner()?.run_pod_to_completion(pod, task, time))
             .await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.delete_pod_then_run(&pod.key, async {}).await?;
@@ -282,7 +291,7 @@ impl LiveWorld {
                 | backup::Error::Late { last: why, .. },
             ) => Err(refused(why).into()),
             Err(error @ backup::Error::NotStarted { .. }) => Err(Setback::NotStarted(error.to_string())),
-            done => Ok(done.map_err(refused)?),
+            done => Ok(done.map(drop).map_err(refused)?),
         }
     }
 }

@@ -21,16 +21,22 @@ use crate::{
         store::{self, Location},
     },
     clients::{etcd, tunnel},
-    desired::{Desired, RECEIVER, clear_disk_request, drill_pod, is_without_clients, with_disk},
+    desired::{
+        Desired, RECEIVER, clear_disk_request, drill_pod, is_without_clients, listed_data_dirs,
+        volume_lister_pod, with_disk,
+    },
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
     value::{
         member::Id,
-        message::Argument,
+        message::{Argument, Message},
         object::{Object, ObjectKey},
         route::Route,
     },
-    world::observed::{Effort, Lookup, journal::Snapshot},
+    world::{
+        observed::{Effort, Lookup, journal::Snapshot},
+        rules::restorer::Task,
+    },
 };
 
 /// A run's snapshot destinations, and details of the snapshots that it has saved.
@@ -42,6 +48,10 @@ pub(super) struct SnapshotState {
     pub(super) route: Mutex<Route>,
     /// The remaining ways to upload a local snapshot to the bucket. `None` until a snapshot needs a detour.
     pub(super) detour: Mutex<Option<Detour>>,
+    /// The local snapshots that are to be uploaded once the members are back.
+    pub(super) postponed: Mutex<Vec<SavedSnapshot>>,
+    /// Why this run could not leave a note in the bucket, if it has tried.
+    pub(super) failed_note: Mutex<Option<Message>>,
     /// How long a pod that saves a snapshot may go without making progress.
     pub(super) idle_timeout: Duration,
     /// The sizes of the snapshots that this run has saved, by address. We keep them because this machine may
@@ -59,6 +69,8 @@ impl SnapshotState {
             desired: None,
             route: Route::Local.into(),
             detour: Mutex::default(),
+            postponed: Mutex::default(),
+            failed_note: Mutex::default(),
             idle_timeout: Duration::ZERO,
             sizes: Mutex::default(),
             fresh: Mutex::default(),
@@ -215,6 +227,19 @@ impl LiveWorld {
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
             Err(error) => Err(refused(error)),
+        }
+    }
+
+    /// Lists the data directories on the first member's volume. That member is running, so there is at least one.
+    pub(super) async fn list_first_volume(&self) -> Result<Vec<String>, Failure> {
+        let pods = self.helper_pod_runner()?;
+        let pod = volume_lister_pod(&pods.desired.stack, &self.names);
+        let finished = pods.run_pod_to_completion(&pod, Task::List, self.snapshots.idle_timeout);
+        let listed = listed_data_dirs(&self.delete_pod_then_run(&pod.key, finished).await?.map_err(refused)?);
+        if listed.is_empty() {
+            Err(refused(format!("{} did not list the volume", pod.key.name)))
+        } else {
+            Ok(listed)
         }
     }
 

@@ -1,19 +1,17 @@
-//! Gets a snapshot into the bucket when the plan says that it will be stored there.
-//!
-//! If possible, a pod takes the snapshot straight from a member. Otherwise the snapshot takes a *detour*: this machine
-//! saves it locally, and a *carrier* then uploads the file. The carrier is either a pod or this machine.
+//! Decides from a run's route when a snapshot goes to the bucket, and what happens if it cannot. `backup::to_bucket`
+//! does the transfers.
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
-        self, Stored,
-        detour::{Carrier, Detour},
+        Stored,
+        detour::Detour,
         snapshot::{Confirmed, SavedSnapshot},
-        store::{self, Location, Store},
+        store::{self, Location},
     },
     clients::progress::report,
     desired::{Saving, snapshot_pod_key},
-    engine::execute::{Failure, World as _},
+    engine::execute::{Failure, World as _, update_journal},
     value::{
         message::{Message, message},
         route::{Fallback, Route},
@@ -37,37 +35,21 @@ impl LiveWorld {
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
         let pod = snapshot_pod_key(&self.names);
         let mut detour = Detour::new(stack, fallback);
-        let detour = match self
-            .delete_pod_then_run(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
-            .await?
-        {
-            Ok(stored) => return Ok(Some(stored)),
-            Err(backup::Error::NeedsHelp(why)) => {
-                let has_credentials = Store::in_bucket(stack).is_some_and(|store| store.has_credentials());
-                let first = if has_credentials { Carrier::Machine } else { Carrier::Pod };
-                detour.after_download_failure(&why, first)
-            }
-            Err(backup::Error::NotStored(why)) => {
-                detour.record_pod_upload_failure(&why);
-                detour
-            }
-            Err(error) => {
-                return Err(refused(format!(
-                    "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
-                )));
-            }
-        };
-        if let Some(why) = detour.fatal_error() {
-            return Err(refused(why));
+        let saved = pods.save_by_pod_or_detour(pod.clone(), saving, self.snapshots.idle_timeout, &mut detour);
+        let stored = self.delete_pod_then_run(&pod, saved).await?.map_err(|error| {
+            let advice = || {
+                message!(
+                    "{error}; `--snapshot-dir` saves the snapshot on this machine instead",
+                    error = error.to_string()
+                )
+            };
+            refused(detour.fatal_error().unwrap_or_else(advice))
+        })?;
+        if stored.is_none() {
+            self.set_snapshot_route(Route::ThroughHere(fallback)).await;
+            *self.snapshots.detour.lock().await = Some(detour);
         }
-        // Only a pod has failed so far, and its error is foreign text anyway.
-        report(Update::Note(format!(
-            "the snapshot goes through this machine, because {}",
-            detour.describe_failures().text()
-        )));
-        self.set_snapshot_route(Route::ThroughHere(fallback)).await;
-        *self.snapshots.detour.lock().await = Some(detour);
-        Ok(None)
+        Ok(stored)
     }
 
     /// Uploads a local snapshot if its route requires that, and returns its final location.
@@ -75,6 +57,12 @@ impl LiveWorld {
         let route = *self.snapshots.route.lock().await;
         match route {
             Route::Local => Ok(Location::Local(saved.path.clone())),
+            Route::AfterOutage => {
+                self.snapshots.postponed.lock().await.push(saved.clone());
+                Ok(Location::Local(
+                    self.while_renewing_lock(self.keep_locally(saved, self.snapshot_dir()?)).await?,
+                ))
+            }
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
                 let pods = self.helper_pod_runner()?;
@@ -88,13 +76,38 @@ impl LiveWorld {
         }
     }
 
+    /// Uploads the snapshots that were saved while the cluster was down. They stay on this machine if the bucket has
+    /// already failed this run, or if `is_cluster_back` is false.
+    pub(crate) async fn upload_postponed(&self, is_cluster_back: bool) -> Result<(), Failure> {
+        let stack = &self.helper_pod_runner()?.desired.stack;
+        let mut detour = self.snapshots.detour.lock().await;
+        for saved in self.snapshots.postponed.lock().await.drain(..) {
+            let detour = detour.get_or_insert_with(|| Detour::new(stack, Fallback::KeepLocal));
+            match &*self.snapshots.failed_note.lock().await {
+                Some(why) => detour.give_up(why.clone()),
+                None if !is_cluster_back => detour.give_up("the run has not finished".into()),
+                None => {}
+            }
+            if let Location::Bucket(address) = self.upload_by_detour(detour, &saved).await? {
+                update_journal(self, |journal| {
+                    let recorded = journal.run.as_mut().and_then(|run| run.snapshot.as_mut());
+                    if let Some(recorded) = recorded.filter(|recorded| recorded.sha256 == saved.sha256) {
+                        recorded.path = address.to_string();
+                    }
+                })
+                .await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns a warning if any snapshot was meant for the bucket but could not be uploaded.
     pub(crate) async fn describe_failed_uploads(&self) -> Option<Message> {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
-    /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If every carrier fails,
-    /// the route's fallback decides whether the run fails or continues with only the local file.
+    /// Uploads a local snapshot. If every carrier fails, the route's fallback decides whether the run fails or continues
+    /// with only the local file.
     async fn upload_by_detour(
         &self,
         detour: &mut Detour,
@@ -102,38 +115,15 @@ impl LiveWorld {
     ) -> Result<Location, Failure> {
         let pods = self.helper_pod_runner()?;
         let is_encrypted = self.keys_for_local_snapshots().await.is_some();
-        while let Some(carrier) = detour.next_carrier() {
-            let stored = match carrier {
-                Carrier::Pod => {
-                    let stored = pods.upload_through_pod(saved, self.snapshots.idle_timeout);
-                    match self.delete_pod_then_run(&snapshot_pod_key(&self.names), stored).await? {
-                        Ok(location) => Ok(location),
-                        Err(backup::Error::NeedsHelp(why)) => Err(why.into()),
-                        Err(error) => {
-                            detour.record_pod_upload_failure(&error.to_string());
-                            continue;
-                        }
-                    }
-                }
-                Carrier::Machine => {
-                    let stored = Box::pin(store::upload(&saved.path, &pods.desired.stack));
-                    self.while_renewing_lock(async { Ok(stored.await) })
-                        .await?
-                        .map_err(|error| error.with_help())
-                }
+        let uploaded = pods.upload(saved, self.snapshots.idle_timeout, detour);
+        if let Some(location) = self.delete_pod_then_run(&snapshot_pod_key(&self.names), uploaded).await? {
+            let copy = if is_encrypted {
+                "no local copy will remain".to_owned()
+            } else {
+                format!("a local copy remains: {}", saved.path.display())
             };
-            match stored {
-                Ok(location) => {
-                    let copy = if is_encrypted {
-                        "no local copy will remain".to_owned()
-                    } else {
-                        format!("a local copy remains: {}", saved.path.display())
-                    };
-                    report(Update::Note(format!("the snapshot was uploaded from this machine, and {copy}")));
-                    return Ok(location);
-                }
-                Err(why) => detour.record_failure(carrier, why),
-            }
+            report(Update::Note(format!("the snapshot was uploaded from this machine, and {copy}")));
+            return Ok(location);
         }
         if let Some(why) = detour.fatal_error() {
             return Err(refused(why));

@@ -51,7 +51,9 @@ pub(super) fn resolve(
         resolved_intent.undone = if needs_rebuild { restored.instead_of } else { None };
     } else if is_outstanding(desired, live) {
         let active = active_data_dir(desired, live);
-        if intent.postpones_rebuild {
+        // Only the run that has stopped the members knows whether they shut down cleanly. Any other run starts them
+        // first, so that they replay their write-ahead logs.
+        if intent.postpones_rebuild || resolved_intent.is_rebuild() && is_scaled_to_zero(desired, live) {
             resolved_intent.restore = active.map(|data_dir| Restored {
                 source: RestoreSource::DataDir(data_dir),
                 instead_of: resolved_intent.undone.clone(),
@@ -111,7 +113,7 @@ pub fn volumes_to_copy(context: PlanContext<'_>) -> BTreeSet<usize> {
 
 /// Blocks a rebuild that could lose writes, or that is sure to fail after the members have stopped.
 pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
-    let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
+    let PlanContext { roster, resolved_intent, .. } = context;
     if !resolved_intent.is_rebuild() {
         return None;
     }
@@ -120,7 +122,7 @@ pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
         Some(cannot_restore(reason, help))
     };
     // A member that has crashed may have acknowledged writes that are only in its write-ahead log.
-    if !roster.has_quorum() && !is_scaled_to_zero(desired, &observed.live) {
+    if !roster.has_quorum() {
         return refuse("the revision cannot be raised while the cluster has no quorum".to_owned());
     }
     if let Some(member) = roster.members().find(|member| member.is_pvc_terminating()) {

@@ -246,8 +246,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     )
 }
 
-/// Builds the step that restores the stopped members' own data. The volumes are read in the same step, so that a
-/// resumed run reads them again and never restores a copy from before the members last ran.
+/// Builds the step that reads the stopped members' own data, and restores it.
 fn rebuild_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let pods = volume_readers(inputs, &remaining.to_copy, false);
     let mut step = restore_snapshot_step(inputs, remaining);

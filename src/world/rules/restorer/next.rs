@@ -14,6 +14,12 @@ pub enum Task {
     Store,
     /// Send a few requests to the bucket.
     Ask,
+    /// Leave a note in the bucket that a run can do without.
+    Note,
+    /// Let this machine read the backups.
+    Relay,
+    /// List the data directories on a volume. The pod exits with an error even if it succeeds.
+    List,
     /// Restore a snapshot and run etcd on the result.
     Prove,
     /// Copy the database from a member's volume and run etcd on the copy.
@@ -62,7 +68,8 @@ impl Task {
             (Progress::Evicted(how), _) => Next::Evicted(how),
             (Progress::NeedsHelp(reason), _) => Next::DoWithout(reason),
             (Progress::Waits(reason), _) => Next::AwaitStart(reason),
-            (Progress::Moves, Task::Ask) => Next::Wait,
+            (Progress::Failed(_), Task::List) | (Progress::Moves, Task::Relay) => Next::Finish,
+            (Progress::Moves, Task::Ask | Task::Note) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
             (Progress::Receives, _) if to_send == ToSend::Snapshot => Next::Send,
             // A failure to read the volume does not prove that it has no data.
@@ -72,6 +79,7 @@ impl Task {
             (Progress::Failed(reason), _) => Next::Failed(reason),
             // These pods run etcd, which should never exit by itself.
             (Progress::Done, Task::Prove) => Next::Failed("etcd exited in the drill pod".to_owned()),
+            (Progress::Done, Task::Relay) => Next::DoWithout(format!("{name} has exited")),
             (Progress::Done, Task::ReadVolume) => Next::DoWithout(format!("etcd exited in {name}")),
             (Progress::Done, _) | (Progress::Holds, Task::Hold) | (_, Task::Prove | Task::ReadVolume) => {
                 Next::Finish
@@ -87,7 +95,9 @@ impl Task {
             Task::Save { is_proven: true } | Task::Prove => "test-restore the snapshot and read all its data",
             Task::Save { is_proven: false } | Task::Store => "store the snapshot",
             Task::ReadVolume => "copy the database and read all its data",
-            Task::Ask => "get a response from the bucket",
+            Task::Ask | Task::Note => "get a response from the bucket",
+            Task::Relay => "accept a connection",
+            Task::List => "list the data directories on the volume",
             Task::Hold => "verify the snapshot",
             Task::Restore => "restore the snapshot",
         };

@@ -88,3 +88,18 @@ fn soak_release_that_has_lost_its_members_offers_the_snapshot_on_its_pvc() {
     upgrade("").expect(0);
     assert_eq!(has(&place, "who"), "");
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_upgrade_that_renames_the_stack_needs_a_token() {
+    let place = place("shop");
+    let upgrade = |rest: &str| {
+        let values = format!("tool.image={IMAGE},cluster.members=1,tool.snapshots.size=none,{rest}");
+        place.helm(&format!("upgrade --install shop {CHART} --set {values}"))
+    };
+    upgrade("stack.name=orders").expect(0);
+    upgrade("stack.name=shop-etcd").expect(1);
+    assert_eq!(place.uid("statefulset", "shop-etcd"), "");
+    upgrade(&format!("stack.name=shop-etcd,{}", place.asks_for().expect("a token"))).expect(0);
+    assert_ne!(place.uid("statefulset", "shop-etcd"), "");
+}

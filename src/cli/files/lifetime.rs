@@ -1,0 +1,71 @@
+//! Works out whether a snapshot directory outlasts this run.
+
+use std::{env, fs, path::Path};
+
+use crate::{plan::destination::Lifetime, value::route::SnapshotDirOrigin};
+
+/// The variables of well-known CI systems that do not always set `CI`: Azure Pipelines, Jenkins, TeamCity, Bamboo,
+/// AWS CodeBuild, GoCD and Argo Workflows.
+const CI_VARIABLES: [&str; 7] = [
+    "TF_BUILD",
+    "JENKINS_URL",
+    "TEAMCITY_VERSION",
+    "bamboo_buildKey",
+    "CODEBUILD_BUILD_ID",
+    "GO_PIPELINE_NAME",
+    "ARGO_NODE_ID",
+];
+
+/// The files that Docker and Podman put into a container.
+const CONTAINER_MARKERS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
+
+/// Returns how long `dir` lasts. A user who names a directory is trusted to know that it outlasts a runner or a
+/// container.
+pub fn lifetime_of(dir: &Path, from: SnapshotDirOrigin) -> Lifetime {
+    let is_default = from == SnapshotDirOrigin::Default;
+    if is_default && (crate::cli::is_automated() || CI_VARIABLES.into_iter().any(is_set)) {
+        Lifetime::CiRunner
+    } else if dir.starts_with(env::temp_dir()) {
+        Lifetime::Temporary
+    } else if is_default && is_deleted_with_container(dir) {
+        Lifetime::Container
+    } else {
+        Lifetime::Persistent
+    }
+}
+
+fn is_set(variable: &str) -> bool {
+    env::var_os(variable).is_some_and(|value| !value.is_empty())
+}
+
+/// A volume that is mounted into a Docker container outlasts it. A volume in a Kubernetes pod is often an `emptyDir`.
+fn is_deleted_with_container(dir: &Path) -> bool {
+    let is_on_volume =
+        || fs::read_to_string("/proc/self/mounts").is_ok_and(|mounts| is_below_mount(dir, &mounts));
+    is_set("KUBERNETES_SERVICE_HOST")
+        || CONTAINER_MARKERS.iter().any(|marker| Path::new(marker).exists()) && !is_on_volume()
+}
+
+/// Whether `dir` is on a file system other than the root, and not in memory. `mounts` has the format of `fstab`.
+fn is_below_mount(dir: &Path, mounts: &str) -> bool {
+    let mounts = mounts.lines().filter_map(|line| {
+        let mut fields = line.split(' ').skip(1);
+        fields.next().zip(fields.next())
+    });
+    let innermost = mounts.filter(|(point, _)| dir.starts_with(point)).max_by_key(|(point, _)| point.len());
+    innermost.is_some_and(|(point, kind)| point != "/" && kind != "tmpfs")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_directory_on_a_mounted_disk_outlasts_a_container() {
+        let mounts =
+            "overlay / overlay rw 0 0\n/dev/sda /home/me ext4 rw 0 0\ntmpfs /home/me/run tmpfs rw 0 0\n";
+        let lasts = ["/home/me/.local", "/home/meg/.local", "/home/me/run/a"]
+            .map(|dir| is_below_mount(Path::new(dir), mounts));
+        assert_eq!(lasts, [true, false, false]);
+    }
+}
