@@ -4,13 +4,13 @@
 //! restored it in a pod and read all of its data. A *proof* is the small file that records this.
 //!
 //! ```text
-//! detour.rs       uploads a local snapshot that was meant for the bucket
+//! to_bucket.rs    gets a new snapshot into the bucket; detour.rs tracks the attempts
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
 //! restore_arg.rs  parses and resolves the argument of `--restore` and `drill`
 //! this_install.rs finds out which install a new backup belongs to
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
-//! follow.rs       runs a backup or drill pod, and reports its progress
+//! follow.rs       creates and deletes a backup or drill pod; helper_pod.rs waits for it
 //! keys.rs         compares the keys under a prefix; changes.rs lists their history
 //! usage.rs        adds up what fills a database, from a snapshot that is not kept
 //! stream.rs       writes every change to the bucket; log.rs reads those changes
@@ -23,8 +23,10 @@ mod by_pod;
 mod changes;
 pub(crate) mod detour;
 mod drill;
+pub(crate) mod error;
 mod failure;
 mod follow;
+pub(crate) mod helper_pod;
 pub mod image;
 pub(crate) mod in_pod;
 pub(crate) mod keys;
@@ -43,21 +45,18 @@ use std::{path::Path, time::Duration};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use thiserror::Error;
 
 use crate::{
     backup::snapshot::{Confirmed, Place, SavedSnapshot},
     clients::{
         etcd::Client,
-        kubernetes::{self, Reader, Writer},
+        kubernetes::{Reader, Writer},
         tunnel::{self, Operator},
     },
     desired::Desired,
     value::{
         member::DataHash,
-        object::ObjectKey,
         usage::{Scope, Usage},
-        version::Version,
     },
     world::{
         observed::{Lookup, Observed, Pod},
@@ -73,77 +72,16 @@ pub(crate) use bucket::{help_for_wrong_setting, reports_missing_key};
 pub(crate) use by_pod::Reported;
 pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;
+pub use error::Error;
 pub(crate) use failure::BackupFailure;
-pub(crate) use follow::{transfer_in, with_schedulable_disk_request};
+pub(crate) use follow::with_schedulable_disk_request;
+pub(crate) use helper_pod::transfer_in;
 pub use log::recipe::Recipe;
 pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
 pub(crate) use scheduled::read_certificate;
 pub(crate) use store::Stored;
 pub(crate) use stream::{Finder, Streamer};
-
-/// An error from saving or proving a snapshot.
-#[derive(Debug, Error)]
-pub enum Error {
-    /// No healthy member is available to send a snapshot.
-    #[error("no healthy member can send a snapshot: {0}")]
-    Nobody(String),
-    /// The snapshot could not be saved or read.
-    #[error("{0}")]
-    Snapshot(#[from] snapshot::Error),
-    /// The member was OOM-killed while it was sending the snapshot.
-    #[error("the snapshot failed, because {0}")]
-    Killed(String),
-    /// A request to the API server failed.
-    #[error("{0}")]
-    Cluster(#[from] kubernetes::Error),
-    /// The snapshot could not be restored, or the restored data could not be read.
-    #[error("the snapshot cannot be restored: {0}")]
-    Bad(String),
-    /// The pod was deleted before it finished. The snapshot may be fine.
-    #[error("`{0}` was deleted before it finished")]
-    Deleted(ObjectKey),
-    /// The pod was evicted from its node. The snapshot may be fine.
-    #[error("`{0}` {1}")]
-    Evicted(ObjectKey, String),
-    /// The snapshot could not be sent to the pod.
-    #[error("the snapshot could not be sent: {0}")]
-    NotSent(String),
-    /// A pod cannot transfer the snapshot, so this machine has to.
-    #[error("{0}")]
-    NeedsHelp(String),
-    /// A pod has saved the snapshot, but could not prove it or store it.
-    #[error("{0}")]
-    NotStored(String),
-    /// The pod mounts a Secret that does not exist.
-    #[error(
-        "the drill cannot start: {0}; run `apply` to create the Secret. Secrets listed in \
-         `[tls.existing]` must be created manually. If the cluster has not been adopted yet, use \
-         `backup --no-drill`"
-    )]
-    NoSecret(String),
-    /// The stack's etcd image is too old to restore a snapshot.
-    #[error(
-        "etcd {0} has no `etcdutl`, which a drill needs; use `backup --no-drill` until the cluster runs 3.5"
-    )]
-    TooOld(Version),
-    /// A pod that sends a few requests to the bucket did not start, so the bucket was never tried.
-    #[error("gave up after {} s of {last}", .time.as_secs())]
-    NotStarted {
-        /// The timeout that expired.
-        time: Duration,
-        /// What we were waiting for.
-        last: String,
-    },
-    /// The pod made no progress within the timeout.
-    #[error("timed out after {} s: {last}; increase `--step-timeout` to wait longer", .time.as_secs())]
-    Late {
-        /// The timeout that expired.
-        time: Duration,
-        /// What we were waiting for.
-        last: String,
-    },
-}
 
 /// A saved snapshot, with the name and data hash of the member that sent it.
 #[derive(Debug, Serialize, Deserialize)]

@@ -27,6 +27,7 @@ const VALUES: &[&str] = &[
     "intent",
     "key",
     "key_restore",
+    "kubernetes_cluster",
     "limit",
     "member",
     "member_log",
@@ -74,6 +75,8 @@ const GROUPS: &[(&str, &[&str])] = &[
         &[
             "bucket",
             "detour",
+            "error",
+            "helper_pod",
             "image",
             "in_pod",
             "keys",
@@ -114,9 +117,27 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("bucket", &["stack", "etcd", "snapshot", "input", "new_pod", "progress"]),
     ("keys", &["stack", "snapshot", "bucket", "log", "store", "etcd"]),
     ("log", &["observed", "rules", "stack", "snapshot", "bucket", "etcd", "input", "progress"]),
+    ("error", &["kubernetes", "snapshot"]),
+    (
+        "helper_pod",
+        &[
+            "desired",
+            "error",
+            "etcd",
+            "input",
+            "kubernetes",
+            "observed",
+            "progress",
+            "rules",
+            "snapshot",
+            "tunnel",
+        ],
+    ),
     (
         "store",
         &[
+            "error",
+            "helper_pod",
             "stack",
             "desired",
             "observed",
@@ -245,6 +266,9 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     (
         "backup",
         &[
+            "detour",
+            "error",
+            "helper_pod",
             "roster",
             "rules",
             "desired",
@@ -288,6 +312,7 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
     ("canonical", &[]),
     ("key", &[]),
     ("install", &["member"]),
+    ("kubernetes_cluster", &["canonical"]),
     ("recipient", &[]),
     ("pod_start", &[]),
     ("point", &["version"]),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BackupSource, Error, Sender,
-    follow::PodRun,
+    helper_pod::PodRun,
     snapshot::SavedSnapshot,
     store::{Location, Stored},
 };

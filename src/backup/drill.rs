@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{BackupSource, Error, Reported, RestoredState, follow::PodRun, snapshot};
+use super::{BackupSource, Error, Reported, RestoredState, helper_pod::PodRun, snapshot};
 use crate::{
     clients::{
         etcd,

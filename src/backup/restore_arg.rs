@@ -34,7 +34,7 @@ pub enum Data {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Snapshot {
-    /// The newest proven snapshot.
+    /// The newest proven snapshot, or the last snapshot before a `destroy`.
     Latest,
     File(PathBuf),
     Address(Address),

@@ -411,16 +411,15 @@ impl<'a> Store<'a> {
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
 
-    /// Leaves the mark of a `destroy` next to the backups. Does nothing if there are none.
+    /// Leaves the mark of a `destroy` in the store. It matters even without backups, because it also gives up the
+    /// stack's Released volumes.
     pub async fn mark_destroyed(&self, mark: &DestroyMark) -> Result<(), Error> {
-        if self.catalog_for_restore(|_| Vec::new()).await?.known.found.is_empty() {
-            return Ok(());
-        }
         let name = mark.file_name(self.namespace, self.stack);
         match &self.place {
             Location::Local(dir) => {
                 let path = dir.join(name);
-                let written = fs::write(&path, marks::CONTENTS);
+                let written = snapshot::partial::create_private_dir(dir)
+                    .and_then(|()| fs::write(&path, marks::CONTENTS));
                 written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
             }
             Location::Bucket(below) | Location::Point(below, _) => {

@@ -39,8 +39,8 @@ impl BackupSource<'_> {
                     if has_credentials { Carrier::Machine } else { Carrier::Pod },
                 );
             }
-            // The pod's drill may be what has failed, and another route would not make the snapshot any better.
             Error::NotStored(why) if detour.is_for_run() => detour.record_failure(Carrier::Pod, why.clone()),
+            // For `backup`, the pod's drill may be what has failed. Another route would not make the snapshot any better.
             _ => return Err(error),
         }
         if detour.is_dead_end() {

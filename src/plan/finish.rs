@@ -128,7 +128,7 @@ fn add_live_findings(
     if let Some(file) = file {
         helm::block_repeated_attempt(plan, file.path, file.text, desired, live, now);
         helm::rollback::exempt(plan, file, live, now);
-        vanished::check_helm_release(plan, file.text, live);
+        vanished::check_helm_release(plan, file.text, live, now);
     }
     plan.rollback = rollback::promise(plan, desired, live);
     let Some(file) = file else { return };

@@ -1,6 +1,6 @@
 //! Instructions, blockers and warnings for stacks that a Helm release manages.
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use serde_json::json;
 
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
     },
     stack::{
         Stack,
-        helm::{Allow, IN_JOBS, RENDERED, Release},
+        helm::{Allow, IN_JOBS, RENDERED, Release, SAME_UPGRADE_TIME},
         parse_stored,
     },
     value::{
@@ -26,10 +26,6 @@ pub mod rollback;
 mod token;
 
 pub use token::{allowances_granted_by_token, required_helm_allowances};
-
-/// How long after a rollback the Jobs of the same Helm revision refuse to try again. Under Argo CD, every sync has the
-/// same revision, so the refusal must expire.
-const SAME_UPGRADE_TIME: SignedDuration = SignedDuration::from_mins(30);
 
 /// Whether this stack file name belongs to a Helm release, whose plans are applied by `helm upgrade`.
 pub fn is_helm_release_file(file: &str) -> bool {
@@ -85,15 +81,18 @@ pub(super) fn block_repeated_attempt(
     }
 }
 
-/// Returns true if `text` is a Job's stack file, and the backup test has just failed another Job of the same upgrade.
+/// If `text` is a Job's stack file, and the backup test has just failed another Job of the same upgrade, returns when.
 /// This Job finds the settings unchanged, but must not turn that failure into a success.
-pub(crate) fn has_upgrade_failed_backup_test(file: &str, text: &str, live: &Live, now: Timestamp) -> bool {
-    let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
-    file == IN_JOBS
-        && last_run.is_some_and(|run| run.stack == text)
-        && live
-            .failed_backup_test()
-            .is_some_and(|test| test.has_failed_run && now < test.at + SAME_UPGRADE_TIME)
+pub(crate) fn failed_backup_test_of_upgrade(
+    file: &str,
+    text: &str,
+    live: &Live,
+    now: Timestamp,
+) -> Option<Timestamp> {
+    let last_run = live.journal.found()?.run.as_ref()?;
+    let test = live.failed_backup_test()?;
+    let is_same_upgrade = file == IN_JOBS && last_run.stack == text && now < test.at + SAME_UPGRADE_TIME;
+    (is_same_upgrade && test.has_failed_run).then_some(test.at)
 }
 
 /// Returns the Helm release that supplied the last run's stack file. Returns `None` if that run was a `destroy` or

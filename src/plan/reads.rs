@@ -53,7 +53,7 @@ pub(crate) enum Read {
     SavedSnapshotThoroughly,
     /// The other contents of the namespace, when destroying a stack.
     Neighbours,
-    /// The files of the other stacks in the same namespace, when creating a stack.
+    /// The last runs of the other stacks in the same namespace, when creating a stack.
     OtherStacks,
     /// The Events of members whose pod is missing or not Ready, or whose etcd was recently stopped.
     Setbacks,

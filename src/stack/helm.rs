@@ -10,6 +10,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::SignedDuration;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -22,6 +23,9 @@ use crate::value::{
 pub const IN_JOBS: &str = "/values/stack.toml";
 /// A stack file's name gets this prefix if the file was extracted from the output of `helm template`.
 pub const RENDERED: &str = "helm:";
+
+/// For how long Jobs with the same Helm revision count as one upgrade. Under Argo CD, every sync has the same revision.
+pub(crate) const SAME_UPGRADE_TIME: SignedDuration = SignedDuration::from_mins(30);
 
 const CREATED: &str = "# Applied by the Helm release ";
 /// The header for a stack that existed before its Helm release. Uninstalling the release leaves such a stack running.
@@ -145,13 +149,10 @@ impl Release {
         self
     }
 
-    /// Whether this file may take the place of `other`, the last applied file of another stack. A release can also
-    /// have several stacks, each under its own alias, so a stack that this revision has applied is still in use.
-    pub fn may_replace(&self, other: &Release) -> bool {
+    /// Whether the same revision has rendered `other` under another alias. A release can have several stacks.
+    pub fn is_beside(&self, other: &Release) -> bool {
         let settings = self.settings.as_ref().zip(other.settings.as_ref());
-        let is_sibling = settings
-            .is_some_and(|(own, others)| own.values != others.values && own.revision == others.revision);
-        self.name == other.name && !is_sibling
+        settings.is_some_and(|(own, others)| own.values != others.values && own.revision == others.revision)
     }
 
     /// Removes the chart's header, so that applying the file is not attributed to the Helm release.

@@ -69,7 +69,7 @@ limits! {
     OIDC_REPLY = MIB, None, "a reply from an OIDC provider";
     /// A snapshot's proof file is a few lines of JSON.
     PROOF = MIB, None, "the proof of a snapshot";
-    /// We only read the host name, the boot ID and a process's status line.
+    /// We only read the host name, the boot ID, a process's status line and the mount table.
     SYSTEM_FILE = 16 * MIB, None, "a file in /proc";
     /// Git prints the paths that a branch changes, or one stack file.
     GIT_OUTPUT = 64 * MIB, None, "the output of Git";

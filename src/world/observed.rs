@@ -198,8 +198,8 @@ pub struct Live {
     pub neighbours: Fetched<Neighbours>,
     /// The other stacks in the namespace, each with the number of PVCs that hold its data.
     pub other_stacks: BTreeMap<String, usize>,
-    /// The last applied file of each other stack that has pods or data. Only read for a new stack.
-    pub other_stack_files: BTreeMap<String, String>,
+    /// The last run of each other stack that has pods or data. Only read for a new stack.
+    pub runs_of_other_stacks: BTreeMap<String, journal::RunRecord>,
     /// The retained volumes whose PVC in this namespace was deleted. Only read if the stack may have been lost, and
     /// empty if volumes cannot be listed.
     pub released_volumes: Vec<Volume>,

@@ -106,7 +106,7 @@ impl Catalog {
         timelines: Vec<Timeline>,
         choice: Option<Choice>,
     ) -> Self {
-        let Listing { mut snapshots, skipped, mut destroy_marks } = listing;
+        let Listing { mut snapshots, skipped, destroy_marks } = listing;
         for mark in &destroy_marks {
             if let Some(last) =
                 snapshots.iter_mut().find(|snapshot| mark.may_be_beside(&Backup::of(snapshot)))
@@ -114,10 +114,6 @@ impl Catalog {
                 last.is_final |= mark.covers(&Backup::of(last));
             }
         }
-        // A restore has brought the data back, so it is no longer given up.
-        let restore = choice.as_ref().filter(|choice| choice.source.is_some());
-        destroy_marks.retain(|mark| restore.is_none_or(|restore| restore.at < mark.at));
-
         let mut catalog = Catalog { skipped, ..Catalog::new(snapshots, timelines, choice) };
         let is_destroyed = |backup: Backup<'_>| destroy_marks.iter().any(|mark| mark.covers(&backup));
         let ancestry = &mut catalog.known.ancestry;

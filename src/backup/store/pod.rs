@@ -12,9 +12,9 @@ use tokio::sync::Mutex;
 use super::shared_pvc::beside_backup_pvc_user;
 use crate::{
     backup::{
-        self,
         bucket::{self, Bucket, Relay},
-        follow::{HelperPod, PodRun},
+        error::Error,
+        helper_pod::{HelperPod, PodRun},
     },
     clients::{
         kubernetes::{self, Clock, Reader, Writer},
@@ -228,7 +228,7 @@ impl Pods {
             }
         };
         Box::pin(connected).await.map_err(|error| match error {
-            backup::Error::Bad(why) | backup::Error::NoSecret(why) => why,
+            Error::Bad(why) | Error::NoSecret(why) => why,
             other => other.to_string(),
         })
     }

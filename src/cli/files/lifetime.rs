@@ -1,8 +1,12 @@
 //! Works out whether a snapshot directory outlasts this run.
 
-use std::{env, fs, path::Path};
+use std::{env, path::Path};
 
-use crate::{plan::destination::Lifetime, value::route::SnapshotDirOrigin};
+use crate::{
+    clients::input,
+    plan::destination::Lifetime,
+    value::{limit, route::SnapshotDirOrigin},
+};
 
 /// The variables of well-known CI systems that do not always set `CI`: Azure Pipelines, Jenkins, TeamCity, Bamboo,
 /// AWS CodeBuild, GoCD and Argo Workflows.
@@ -40,8 +44,10 @@ fn is_set(variable: &str) -> bool {
 
 /// A volume that is mounted into a Docker container outlasts it. A volume in a Kubernetes pod is often an `emptyDir`.
 fn is_deleted_with_container(dir: &Path) -> bool {
-    let is_on_volume =
-        || fs::read_to_string("/proc/self/mounts").is_ok_and(|mounts| is_below_mount(dir, &mounts));
+    let is_on_volume = || {
+        input::file("/proc/self/mounts", limit::SYSTEM_FILE)
+            .is_ok_and(|mounts| is_below_mount(dir, &String::from_utf8_lossy(&mounts)))
+    };
     is_set("KUBERNETES_SERVICE_HOST")
         || CONTAINER_MARKERS.iter().any(|marker| Path::new(marker).exists()) && !is_on_volume()
 }

@@ -14,7 +14,7 @@ use super::{
 use crate::{
     desired::{Names, STACK_LABEL},
     value::object::{Kind, ObjectKey, items},
-    world::observed::Neighbours,
+    world::observed::{Neighbours, journal::RunRecord},
 };
 
 /// Kinds that controllers derive from a stack's objects. We recognise these by the stack's label. Objects of other
@@ -74,36 +74,36 @@ impl Reader {
         Ok(neighbours)
     }
 
-    /// Returns the last applied file of each other stack that has pods in the namespace, or is in `with_pvcs`. Leaves
+    /// Returns the last run of each other stack that has pods in the namespace, or is in `with_pvcs`. Leaves
     /// out a stack that was destroyed or released, or whose journal cannot be read.
     ///
     /// Adopted PVCs lack the stack label, and planning must work without permission to list ConfigMaps.
-    pub(crate) async fn other_stack_files(
+    pub(crate) async fn runs_of_other_stacks(
         &self,
         names: &Names,
         with_pvcs: &BTreeMap<String, usize>,
-    ) -> BTreeMap<String, String> {
+    ) -> BTreeMap<String, RunRecord> {
         let namespace = &names.namespace;
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::Pod, Some(namespace)));
         let stack_of = |pod: Value| pod["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned);
         let find = async {
             let with_pods =
                 self.http.list_all_pages(&path, Content::Metadata, stack_of).await.unwrap_or_default();
-            let mut files = BTreeMap::new();
+            let mut runs = BTreeMap::new();
             for stack in BTreeSet::from_iter(with_pods.iter().chain(with_pvcs.keys())) {
-                files.extend(self.last_stack_file(namespace, stack).await.map(|file| (stack.clone(), file)));
+                runs.extend(self.last_run_of(namespace, stack).await.map(|run| (stack.clone(), run)));
             }
-            files
+            runs
         };
-        let mut files = self.http.cached_or_fetch(format!("stack files in {namespace}"), find).await;
-        files.remove(&names.stack);
-        files
+        let mut runs = self.http.cached_or_fetch(format!("last runs in {namespace}"), find).await;
+        runs.remove(&names.stack);
+        runs
     }
 
-    async fn last_stack_file(&self, namespace: &str, stack: &str) -> Option<String> {
+    async fn last_run_of(&self, namespace: &str, stack: &str) -> Option<RunRecord> {
         let journal = self.journal(&Names::with_default_settings(stack, namespace)).await.ok()?;
         let run = journal.found()?.0.run.as_ref()?;
-        run.resolved_intent.end.is_none().then(|| run.stack.clone())
+        run.resolved_intent.end.is_none().then(|| run.clone())
     }
 
     /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.

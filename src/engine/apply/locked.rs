@@ -292,10 +292,13 @@ impl<'a> Locked<'a> {
         let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
         let live = &planned.observed.live;
         let file = self.approved.file;
-        let must_pass = backup_test::must_pass(&planned.desired, live, &planned.plan.resolved_intent)
-            || helm::has_upgrade_failed_backup_test(&file.file, &file.text, live, self.world.now());
+        // A repeated failure keeps its time. Otherwise frequent syncs would fail for as long as the bucket does.
+        let failing_since =
+            helm::failed_backup_test_of_upgrade(&file.file, &file.text, live, self.world.now());
+        let must_pass = failing_since.is_some()
+            || backup_test::must_pass(&planned.desired, live, &planned.plan.resolved_intent);
         let warning = |text| Event::Warning { code: "apply::backup_test".to_owned(), text };
-        match Box::pin(self.world.test_backup(must_pass, stop, say_waiting)).await {
+        match Box::pin(self.world.test_backup(must_pass, failing_since, stop, say_waiting)).await {
             Verdict::Failed(text) if must_pass => {
                 events(warning(text));
                 report.outcome = Outcome::Stopped {

@@ -22,13 +22,17 @@ use crate::{
 const FIRST_TERM: u64 = 2;
 
 impl<W: World> Run<'_, W> {
-    /// Fails if the first member of a new stack has started on existing data, which a restore may have replaced.
+    /// Fails if the first member of a new stack has a used volume, on which a restore has left data.
     pub(super) async fn require_data_not_replaced(&mut self, first_member: &Status) -> Result<(), Halt> {
         let active = self.active_data_dir().to_owned();
         let is_meant_to_be_empty = self.journal.bootstrap.is_some()
             && !self.names.data_in_pods
             && restore_pod_uid(&active).is_none();
-        if !is_meant_to_be_empty || first_member.raft_term <= FIRST_TERM {
+        if !is_meant_to_be_empty {
+            return Ok(());
+        }
+        let has_found_data = first_member.raft_term > FIRST_TERM;
+        if !has_found_data && !self.read_member_pvc(0).await?.is_some_and(|pvc| pvc.has_inherited_volume()) {
             return Ok(());
         }
         let mut restored = self.run_with_progress(async |world| world.list_data_dirs().await).await??;
@@ -40,14 +44,14 @@ impl<W: World> Run<'_, W> {
         }
         Err(Halt::with_details(
             format!(
-                "the volume of {} has the data of an earlier cluster in `{active}`, but a restore may have replaced \
-                 that data with `{}`",
+                "{} has started in `{active}`, but its volume may have newer data in `{}`, which an earlier restore \
+                 has created",
                 self.names.member(0),
                 restored.join("` or `")
             ),
             [
                 "no client was let in. Copy `member/snap/db` from the directory with the newest data and restore it, as \
-              \"Copying a member's database\" in docs/runbooks.md describes",
+              \"Copying a member's database\" in docs/runbooks.md describes. If you do not need the restored data, delete its directories from the volume",
             ],
         ))
     }

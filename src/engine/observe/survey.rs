@@ -379,7 +379,7 @@ impl<'a> Survey<'a> {
                 store!(neighbours, Fetched::Found(reader.neighbours(names, &ours).await?))
             }
             Read::OtherStacks => {
-                store!(other_stack_files, reader.other_stack_files(names, &live.other_stacks).await)
+                store!(runs_of_other_stacks, reader.runs_of_other_stacks(names, &live.other_stacks).await)
             }
             Read::ReleasedVolumes => {
                 store!(released_volumes, reader.released_volumes(&names.namespace).await?)

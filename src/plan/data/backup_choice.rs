@@ -19,9 +19,9 @@ use crate::{
         object::Object,
     },
     world::{
-        observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
+        observed::{Ancestry, EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
         roster::MemberFacts,
-        rules::backup_choice::{BackupAssessment, Lineage, describe_writes_in},
+        rules::backup_choice::{BackupAssessment, describe_writes_in},
     },
 };
 
@@ -107,11 +107,17 @@ pub fn backups_ahead_of_members(
 }
 
 /// Returns the backups that have data which this stack may have lost. Leaves out those whose data a `destroy` has
-/// deleted, and the local snapshots of other kubeconfig contexts.
+/// deleted and no restore has brought back, and the local snapshots of other kubeconfig contexts.
 pub fn backups_of_lost_data(live: &Live) -> Snapshots {
-    let copies = Lineage::of(&live.snapshots, None).copies;
-    let not_destroyed = copies.iter().filter(|copy| !live.snapshots.ancestry.destroyed.contains(copy.name));
-    let lost = not_destroyed.filter_map(|copy| copy.known).filter(|backup| backup.revision > EMPTY_REVISION);
+    let Ancestry { choice, destroyed, .. } = &live.snapshots.ancestry;
+    let assessment = BackupAssessment::of(&live.snapshots);
+    let since_destroy = choice.as_ref().filter(|choice| live.last_destroyed_at() < Some(choice.at));
+    let restored = since_destroy.and_then(|choice| Some(assessment.locate(choice.source.as_ref()?)?.0));
+    let copies = assessment.lineage.copies.iter().enumerate();
+    let not_destroyed =
+        copies.filter(|(index, copy)| Some(*index) == restored || !destroyed.contains(copy.name));
+    let lost =
+        not_destroyed.filter_map(|(_, copy)| copy.known).filter(|backup| backup.revision > EMPTY_REVISION);
     Snapshots { found: lost.cloned().collect(), ..live.snapshots.clone() }
         .without_unrelated(live.target.kubernetes_cluster().as_ref())
 }

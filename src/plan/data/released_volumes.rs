@@ -9,7 +9,7 @@ use crate::{
     desired::{Desired, ORDINALS},
     plan::Command,
     value::message::{Message, message},
-    world::observed::{Destroy, Live, Volume},
+    world::observed::{Live, Volume},
 };
 
 /// How long after a `destroy` the volumes of its PVCs may become Released.
@@ -40,10 +40,6 @@ pub fn describe_volume_of(pvc: &str, desired: &Desired, live: &Live) -> Option<M
 }
 
 fn is_given_up(volume: &Volume, live: &Live) -> bool {
-    let follows_release = |destroy: &Destroy| {
-        let both = destroy.kubernetes_cluster.as_ref().zip(live.target.cluster_uid.found());
-        both.is_none_or(|(destroyed_in, here)| destroyed_in == here)
-            && volume.phase_since.is_some_and(|released| released <= destroy.at + RELEASE_DELAY)
-    };
-    live.snapshots.ancestry.destroys.iter().any(follows_release)
+    let both = volume.phase_since.zip(live.last_destroyed_at());
+    both.is_some_and(|(released, destroyed)| released <= destroyed + RELEASE_DELAY)
 }

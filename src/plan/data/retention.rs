@@ -87,8 +87,9 @@ fn describe(window: Window) -> Message {
     };
     format!(
         "the new retention only applies to later backups, and any existing snapshots stay {how_long}. To apply \
-         it to all backups, add `--allow-delete {}`",
-        Safeguard::BackupHistory.allowance()
+         it to all backups, add `--allow-delete {allowance}`, or under Helm, put `{allowance}` into \
+         `tool.allow.delete` for one upgrade",
+        allowance = Safeguard::BackupHistory.allowance()
     )
     .into()
 }

@@ -9,7 +9,9 @@
 //! | A backup | A `destroy` gave it up, or it is a local snapshot from another kubeconfig context |
 //! | A store that cannot be searched | |
 //! | A Released volume of one of the stack's PVCs | A `destroy` gave it up |
-//! | Another stack of the same Helm release | The release still has that stack |
+//! | Another stack of the same Helm release | The same upgrade has applied it under another alias |
+
+use jiff::Timestamp;
 
 use crate::{
     desired::Desired,
@@ -18,10 +20,10 @@ use crate::{
         data::{backup_choice, released_volumes},
         model::facts::recorded_cluster,
     },
-    stack::helm::Release,
+    stack::helm::{Release, SAME_UPGRADE_TIME},
     value::message::{Message, message},
     world::{
-        observed::{EMPTY_REVISION, Effort, KnownSnapshot, Live, Lookup},
+        observed::{EMPTY_REVISION, Effort, KnownSnapshot, Live, Lookup, journal::RunRecord},
         rules::backup_choice::BackupAssessment,
     },
 };
@@ -80,10 +82,16 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
 
 /// Like [`check`], for the trace that depends on the stack file: the Helm release has applied a stack with another
 /// name, and seems to have renamed it.
-pub fn check_helm_release(plan: &mut Draft, file_text: &str, live: &Live) {
+pub fn check_helm_release(plan: &mut Draft, file_text: &str, live: &Live, now: Timestamp) {
     let Some(release) = Release::of(file_text).filter(|_| creates_empty_cluster(plan, live)) else { return };
-    let is_replaced = |file: &str| Release::of(file).is_some_and(|other| release.may_replace(&other));
-    let replaced = live.other_stack_files.iter().filter(|(_, file)| is_replaced(file));
+    let is_replaced = |run: &RunRecord| {
+        let Some(other) = Release::of(&run.stack).filter(|other| other.name == release.name) else {
+            return false;
+        };
+        // Under Argo CD, every sync has the same revision.
+        !(release.is_beside(&other) && now < run.finished_at.unwrap_or(now) + SAME_UPGRADE_TIME)
+    };
+    let replaced = live.runs_of_other_stacks.iter().filter(|(_, run)| is_replaced(run));
     let traces = replaced.map(|(stack, _)| {
         message!(
             "the data of Helm release {release} is in the stack `{stack}`, and is not moved. If you have changed \

@@ -64,7 +64,10 @@ pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Optio
 fn adopted_stacks(live: &Live) -> impl Iterator<Item = &str> {
     let is_adopted =
         |file: &str| parse_applied_stack(file).is_some_and(|stack| !Names::of(&stack).inherited.is_nothing());
-    live.other_stack_files.iter().filter(move |(_, file)| is_adopted(file)).map(|(stack, _)| stack.as_str())
+    live.runs_of_other_stacks
+        .iter()
+        .filter(move |(_, run)| is_adopted(&run.stack))
+        .map(|(stack, _)| stack.as_str())
 }
 
 fn describe_stack_with_pvc_count(stack: &str, pvcs: usize) -> String {

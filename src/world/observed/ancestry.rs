@@ -20,7 +20,7 @@ pub struct Ancestry {
     pub(crate) marks: BTreeMap<String, Vec<InstallMark>>,
     /// The names of the snapshots and timelines whose data a `destroy` has since deleted on purpose.
     pub destroyed: BTreeSet<String>,
-    /// The `destroy` runs that have deleted the stack's data, except for those that a restore has followed.
+    /// The `destroy` runs that have deleted the stack's data.
     pub destroys: Vec<Destroy>,
     /// The Kubernetes cluster that each local snapshot came from, by its path, if that was recorded.
     pub kubernetes_clusters: BTreeMap<String, KubernetesCluster>,

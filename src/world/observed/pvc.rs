@@ -66,6 +66,11 @@ pub struct Pvc {
 }
 
 impl Pvc {
+    /// Whether the volume was provisioned for an earlier PVC. A provisioner names a volume after the UID of its PVC.
+    pub(crate) fn has_inherited_volume(&self) -> bool {
+        self.volume.as_ref().is_some_and(|name| name.starts_with("pvc-") && !name.ends_with(&self.uid))
+    }
+
     /// Whether the PVC with this UID is among `pvcs`, and its volume has not been deleted.
     pub(crate) fn is_listed_with_volume(pvcs: &[Pvc], uid: &str) -> bool {
         pvcs.iter().any(|pvc| pvc.uid == uid && pvc.phase != "Lost")

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{Ancestry, Live, Lookup};
+use super::{Ancestry, Destroy, Live, Lookup};
 use crate::value::{
     kubernetes_cluster::KubernetesCluster, member::Id, message::Message, point::format_utc_seconds,
 };
@@ -104,6 +104,15 @@ impl Snapshots {
 }
 
 impl Live {
+    /// Returns when the last `destroy` that may have run in this Kubernetes cluster deleted the stack's data.
+    pub(crate) fn last_destroyed_at(&self) -> Option<Timestamp> {
+        let may_be_here = |destroy: &&Destroy| {
+            let both = destroy.kubernetes_cluster.as_ref().zip(self.target.cluster_uid.found());
+            both.is_none_or(|(destroyed_in, here)| destroyed_in == here)
+        };
+        self.snapshots.ancestry.destroys.iter().filter(may_be_here).map(|destroy| destroy.at).max()
+    }
+
     /// Whether the PVCs, pods and journal were all read. They are needed to tell whether any data still exists.
     pub(crate) fn has_read_pvcs_pods_and_journal(&self) -> bool {
         !(matches!(self.pvcs, Lookup::Failed(_))

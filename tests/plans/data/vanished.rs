@@ -4,7 +4,7 @@ use etcdctl_stack::{
     plan::{Allowances, Caller, Plan, PlanInputs, PlannedFile, WarningCode, destination::Destination, plan},
     stack::parse_and_check,
     value::{kubernetes_cluster::KubernetesCluster, member::Id},
-    world::observed::{Destroy, Effort, KnownSnapshot, Lookup, Target, Volume},
+    world::observed::{Destroy, Effort, KnownSnapshot, Lookup, Target, Volume, journal::RunRecord},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -112,16 +112,21 @@ fn empty_cluster_needs_consent_if_the_helm_release_has_renamed_its_stack() {
             json!({ "values": alias, "revision": revision })
         )
     };
-    let needs_consent_beside = |other: String| {
+    let needs_consent_beside = |stack: String, hours_ago: i64| {
         let mut world = World::with_namespace();
-        world.live.other_stack_files.insert("old".to_owned(), other);
+        let finished_at = Some(NOW - SignedDuration::from_hours(hours_ago));
+        world
+            .live
+            .runs_of_other_stacks
+            .insert("old".to_owned(), RunRecord { stack, finished_at, ..RunRecord::started(NOW) });
         planned_by_helm(&world, &header("shop", "etcd.", 2)).needs().rollback
     };
-    assert!(needs_consent_beside(header("shop", "etcd.", 1)));
-    assert!(needs_consent_beside(header("shop", "etcd.", 2)), "under Argo CD, the revision never changes");
-    assert!(needs_consent_beside(header("shop", "store.", 1)), "the alias has changed");
-    assert!(!needs_consent_beside(header("shop", "store.", 2)), "the release has both stacks");
-    assert!(!needs_consent_beside(header("billing", "etcd.", 1)));
+    assert!(needs_consent_beside(header("shop", "etcd.", 1), 0));
+    assert!(needs_consent_beside(header("shop", "etcd.", 2), 0), "under Argo CD, the revision never changes");
+    assert!(needs_consent_beside(header("shop", "store.", 1), 0), "the alias has changed");
+    assert!(!needs_consent_beside(header("shop", "store.", 2), 0), "the release has both stacks");
+    assert!(needs_consent_beside(header("shop", "store.", 2), 1), "a later sync of Argo CD");
+    assert!(!needs_consent_beside(header("billing", "etcd.", 1), 0));
 }
 
 #[test]

@@ -12,6 +12,7 @@ use super::{
     continuous::private_key,
     scheduled::job,
     stores::{begin, create_pvc, leaves_no_pod},
+    vanished::add_older_copies,
 };
 use crate::harness::{
     cleaning::Finally,
@@ -381,4 +382,47 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
         .expect(0);
     let left = place.tool("backups", &[&snapshot_dir_flags[..], &["--json"]].concat()).expect(0).json();
     assert!(left[0]["proven_at"].is_string() && left[3].is_null(), "{left:#}");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_pruning_reads_each_snapshot_twice_at_most_and_lists_the_bucket_once() {
+    skip_unless_may_break!("scheduled backups");
+    let server = server();
+    let place = Place::new("pruned", &scheduled_file("", &bucket(&server), "keep = 1000\nkeep_daily = 1000"));
+    begin(&place, "");
+    place.apply(&[]);
+    back_up(&place, "first");
+    let first = listed(&place, "path").remove(0);
+    for ages in [1..50, 50..5000] {
+        let count = usize::try_from(ages.end).expect("few");
+        add_older_copies(&server, first.as_str().expect("a path"), ages);
+        let before = server.requests().len();
+        back_up(&place, &format!("beside-{count}"));
+        let requests = server.requests().split_off(before);
+        let pages = requests.iter().filter(|line| line.contains("list-type=2")).count();
+        let reads =
+            requests.iter().filter(|line| line.contains("\"GET ") || line.contains("\"HEAD ")).count();
+        println!("{count} snapshots: {} requests, {reads} reads, {pages} pages", requests.len());
+        assert!((count..=2 * count + pages + 20).contains(&reads) && pages <= count * 3 / 1000 + 4);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_settings_whose_backup_test_has_failed_are_in_force_and_need_consent_to_revert() {
+    skip_unless_may_break!("scheduled backups");
+    let mut server = server();
+    let old = scheduled_file("", &bucket(&server), "keep = 2");
+    let place = Place::new("tested", &old);
+    let (private, public) = private_key();
+    begin(&place, &private);
+    place.apply(&[]);
+
+    server.restart_with("another secret");
+    place.write(&format!("{old}\nencrypt_to = ['{public}']\n[auth]\nenabled = true\n"));
+    place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
+    place.write(&old);
+    let refused = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(3);
+    says(&refused, &["Safeguard/auth", "Safeguard/backup-encryption"]);
 }

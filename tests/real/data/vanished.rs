@@ -120,7 +120,7 @@ fn soak_bucket_that_only_a_pod_can_read_is_searched_before_an_empty_bootstrap() 
 }
 
 /// Copies a snapshot, with its proof and its mark, under the names of so many hours earlier.
-fn add_older_copies(server: &Server, snapshot: &str, ages: Range<i64>) {
+pub fn add_older_copies(server: &Server, snapshot: &str, ages: Range<i64>) {
     let bucket = server.dir.path().join("backups");
     let stem = snapshot.trim_start_matches("s3://backups/").trim_end_matches(".db");
     let (start, time) = stem.rsplit_once('-').expect("a time");

@@ -28,10 +28,12 @@ use crate::{
 /// The schedules, and the hours between their runs.
 const SCHEDULES: [(&str, i64); 3] = [("@hourly", 1), ("@every 6h", 6), ("0 3 * * *", 24)];
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 struct Settings {
     policy: Policy,
     schedule: (&'static str, i64),
+    /// One of two addresses of the same server.
+    host: char,
 }
 
 #[derive(Clone, Debug)]
@@ -47,8 +49,8 @@ enum Event {
 }
 
 fn event() -> impl Strategy<Value = Event> {
-    let settings =
-        (policy(), select(&SCHEDULES[..])).prop_map(|(policy, schedule)| Settings { policy, schedule });
+    let settings = (policy(), select(&SCHEDULES[..]), select(&['a', 'a', 'b'][..]))
+        .prop_map(|(policy, schedule, host)| Settings { policy, schedule, host });
     let decryption = prop_oneof![1 => Just(None), 1 => Just(Some(Decryption::Tested)), 4 => Just(Some(Decryption::NotTested))];
     prop_oneof![
         3 => (option::weighted(0.8, settings), prop::bool::weighted(0.3))
@@ -61,13 +63,18 @@ fn event() -> impl Strategy<Value = Event> {
 
 fn stack(settings: Option<Settings>) -> Desired {
     let mut file = "[stack]\nname = 'a'\nnamespace = 'b'\n".to_owned();
-    if let Some(Settings { policy, schedule: (schedule, _) }) = settings {
+    if let Some(Settings { policy, schedule: (schedule, _), host }) = settings {
         file += &format!("[backup]\nbucket = 's3://c'\nimage = 'd:1'\nschedule = '{schedule}'\n");
+        file += &format!("endpoint = 'https://{host}'\n");
         file.extend(policy.keep.map(|keep| format!("keep = {keep}\n")));
         file.extend(policy.keep_daily.map(|days| format!("keep_daily = {days}\n")));
         file.extend(policy.continuous.map(|seconds| format!("continuous = '{seconds}s'\n")));
     }
     desired(&parse_applied_stack(&file).unwrap())
+}
+
+fn day_of(time: Timestamp) -> i64 {
+    time.as_second() / 86_400
 }
 
 struct History {
@@ -80,13 +87,18 @@ struct History {
     bucket: Vec<StoredSnapshot>,
     /// For each snapshot, the time until which the retention that it was saved under keeps it.
     promised: BTreeMap<String, Timestamp>,
+    /// The `keep_daily` that the newest snapshot was saved under.
+    daily: u32,
 }
 
 impl History {
     fn apply(&mut self, settings: Option<Settings>, fails: bool) {
+        let is_unchanged = self.files[0] == settings && self.running == settings;
         self.files = [settings, self.files[0]];
         let mut desired = adjust_to_live(&stack(settings), &self.live);
         let record = PlannedBackups::after_applying(&desired, &self.live).record_at(self.now);
+        let has_new_hold = record.holds.iter().any(|hold| hold.saved_before >= self.now);
+        assert!(!(is_unchanged && has_new_hold), "unchanged settings keep more than they say");
         if !fails {
             self.running = settings;
             let cron_job = desired.schedules.pop().map_or(Lookup::Absent, |mut cron_job| {
@@ -99,11 +111,19 @@ impl History {
     }
 
     fn back_up(&mut self, number: i64, decryption: Option<Decryption>) {
-        let Some(Settings { policy, schedule: (_, hours) }) = self.running else { return };
+        let Some(Settings { policy, schedule: (_, hours), .. }) = self.running else { return };
         self.now += SignedDuration::from_hours(hours);
         let newest = StoredSnapshot { saved_at: self.now, decryption, ..snapshot(1, number) };
         let lifetime = policy.keep.map(|keep| SignedDuration::from_hours(i64::from(keep) * hours));
         self.promised.insert(name(&newest).to_owned(), lifetime.map_or(Timestamp::MAX, |age| self.now + age));
+        if let Some(last_of_day) = self.bucket.last().filter(|last| day_of(last.saved_at) < day_of(self.now))
+        {
+            let until = last_of_day.saved_at + SignedDuration::from_hours(24 * (i64::from(self.daily) - 1));
+            self.promised
+                .entry(name(last_of_day).to_owned())
+                .and_modify(|earlier| *earlier = until.max(*earlier));
+        }
+        self.daily = policy.keep_daily.unwrap_or(0);
         self.bucket.push(newest.clone());
 
         let cron_job = &self.live.objects.values().find_map(Lookup::found).unwrap().body;
@@ -136,6 +156,7 @@ proptest! {
             running: None,
             bucket: Vec::new(),
             promised: BTreeMap::new(),
+            daily: 0,
         };
         for (number, event) in (1..).zip(events) {
             history.now += SignedDuration::from_secs(1);

@@ -8,8 +8,9 @@ use crate::{
         log::{Error, catalog::Catalog},
         snapshot::{StoredSnapshot, destroyed::DestroyMark, listing::Listing},
     },
+    plan::vanished::newest_backup_of_lost_data,
     value::{kubernetes_cluster::KubernetesCluster, member::Id},
-    world::observed::ancestry::Choice,
+    world::observed::{Live, ancestry::Choice},
 };
 
 /// Takes the snapshots newest first.
@@ -40,10 +41,12 @@ fn latest_takes_an_unproven_snapshot_only_if_it_is_the_final_one_of_a_destroy() 
 }
 
 #[test]
-fn restore_after_a_destroy_makes_its_backups_count_again() {
-    let is_given_up =
-        |choice| !catalog(&[snapshot(1, 2)], Some(5), choice).known.ancestry.destroyed.is_empty();
-    assert_eq!([None, restored_at(3), restored_at(6)].map(is_given_up), [true, true, false]);
+fn restore_after_a_destroy_makes_its_backup_count_again() {
+    let is_lost = |choice| {
+        let live = Live { snapshots: catalog(&[snapshot(1, 2)], Some(5), choice).known, ..Live::default() };
+        newest_backup_of_lost_data(&live).is_some()
+    };
+    assert_eq!([None, restored_at(3), restored_at(6)].map(is_lost), [false, false, true]);
 }
 
 #[test]

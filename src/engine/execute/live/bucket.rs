@@ -1,7 +1,8 @@
 //! Records which data the user chose to restore or delete, and tests that backups work.
 
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 
+use jiff::Timestamp;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{LiveWorld, snapshots::refused};
@@ -121,23 +122,24 @@ impl LiveWorld {
     /// Leaves the mark of a `destroy` next to the backups on this machine and in the bucket.
     pub(super) async fn store_destroy_mark(&self) -> Result<(), Failure> {
         let stack = &self.helper_pod_runner()?.desired.stack;
-        let dirs = self.snapshot_dir().into_iter();
-        let dirs = dirs.flat_map(|dir| [dir.to_owned(), dir.join(KnownSnapshot::MOVED)]);
+        let dir = self.snapshot_dir().ok();
+        let moved = dir.map(|dir| dir.join(KnownSnapshot::MOVED)).filter(|moved| moved.is_dir());
+        let dirs = dir.map(Path::to_owned).into_iter().chain(moved);
         let stores: Vec<Store<'_>> =
-            dirs.map(|dir| Store::in_dir(stack, dir)).chain(Store::in_bucket(stack)).collect();
+            Store::in_bucket(stack).into_iter().chain(dirs.map(|dir| Store::in_dir(stack, dir))).collect();
         let marked = self.while_renewing_lock(async {
             let journal = self.reader.object(&self.names.journal()).await;
             let install = journal.found().and_then(|journal| journal.uid().zip(journal.created()));
             let (install, since) = install.ok_or_else(|| refused("the journal cannot be read"))?;
             let kubernetes_cluster = self.reader.kubernetes_cluster().await.map(|cluster| cluster.uid);
             let mark = DestroyMark { at: self.now(), since, install: install.to_owned(), kubernetes_cluster };
+            let mut failure = None;
             for store in stores {
-                match store.mark_destroyed(&mark).await {
-                    Err(error) if !error.is_missing_bucket() => return Err(refused(error.message())),
-                    _ => {}
-                }
+                let error =
+                    store.mark_destroyed(&mark).await.err().filter(|error| !error.is_missing_bucket());
+                failure = failure.or(error);
             }
-            Ok(())
+            failure.map_or(Ok(()), |error| Err(refused(error.message())))
         });
         let marked = marked.await;
         self.end_relay_pod().await;
@@ -152,9 +154,11 @@ impl LiveWorld {
     /// Tests the backup for at most six minutes, or until `stop`, and records the result for `status`.
     ///
     /// The test is inconclusive if its pod never starts. `say_waiting` is told what the test is waiting for.
+    /// `failing_since` is the time to record for a failure that only repeats an earlier one.
     pub(crate) async fn test_backup(
         &self,
         must_pass: bool,
+        failing_since: Option<Timestamp>,
         stop: &StopSignal,
         mut say_waiting: impl FnMut(String),
     ) -> Verdict {
@@ -192,7 +196,11 @@ impl LiveWorld {
                 return Verdict::Inconclusive(describe_untested(desired, &why));
             }
         };
-        let failed = why.map(|why| FailedTest { at: self.now(), why, has_failed_run: must_pass });
+        let failed = why.map(|why| FailedTest {
+            at: failing_since.unwrap_or_else(|| self.now()),
+            why,
+            has_failed_run: must_pass,
+        });
         drop(update_journal(self, |journal| journal.failed_backup_test.clone_from(&failed)).await);
         failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&self.names, &failed)))
     }

@@ -5,7 +5,7 @@ use std::{mem::discriminant, time::Duration};
 use tokio::time::Instant;
 
 use crate::{
-    backup::Error,
+    backup::error::Error,
     clients::progress::report,
     value::{
         object::Object,
