@@ -18,15 +18,16 @@ use crate::harness::{
 
 /// Restores with these flags, and then applies without them until nothing is left. Each run is killed
 /// after one step, except the first, which gets as far as stopping the members: until then, every run
-/// starts with the same steps again. The same goes for the second phase of an undo.
+/// starts with the same steps again. The second phase of an undo starts over until it has switched the members.
 fn kill_midway(place: &Place, flags: &[&str]) {
     let is_undo = flags.contains(&"previous");
     let until_stopped = if is_undo { 2 } else { 3 };
     assert!(apply_killed(place, When::AfterSteps(until_stopped), &[flags, &ALLOWED].concat()));
     if is_undo {
         killed_in(place, &ALLOWED, "copy the newest database");
+        killed_in(place, &ALLOWED, "is the leader");
     }
-    let kills = 1 + usize::from(is_undo) + killed_after_each_step(place, &[], &ALLOWED, 30);
+    let kills = 1 + 2 * usize::from(is_undo) + killed_after_each_step(place, &[], &ALLOWED, 30);
     println!("{}: killed {kills} times", flags.join(" "));
 }
 

@@ -401,10 +401,11 @@ fn soak_pruning_reads_each_snapshot_twice_at_most_and_lists_the_bucket_once() {
         back_up(&place, &format!("beside-{count}"));
         let requests = server.requests().split_off(before);
         let pages = requests.iter().filter(|line| line.contains("list-type=2")).count();
-        let reads =
-            requests.iter().filter(|line| line.contains("\"GET ") || line.contains("\"HEAD ")).count();
-        println!("{count} snapshots: {} requests, {reads} reads, {pages} pages", requests.len());
-        assert!((count..=2 * count + pages + 20).contains(&reads) && pages <= count * 3 / 1000 + 4);
+        println!("{count} snapshots: {} requests, {pages} of them pages", requests.len());
+        // Only the 1,000 newest snapshots and the last of each day stay, and deleting one of the others takes four requests.
+        let deletions = 4 * count.saturating_sub(1000);
+        assert!((count..2 * count + deletions + pages + 20).contains(&requests.len()));
+        assert!(pages <= count * 3 / 1000 + 4);
     }
 }
 
