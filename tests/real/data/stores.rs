@@ -154,8 +154,8 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     println!("{}", refused.stderr);
     says(&refused, &["the PVC is full"]);
     run(&mut place.filler(&["-size", "100000", "-keys", "100"])).expect(0);
-    let stopped =
-        place.tool("apply", &[&["--auto-approve", "--restore", "latest"], &ALLOWED[..]].concat()).expect(5);
+    let restore = ["--auto-approve", "--strict-snapshot", "--restore", "latest"];
+    let stopped = place.tool("apply", &[&restore[..], &ALLOWED].concat()).expect(5);
     says(&stopped, &["the PVC is full"]);
     assert!(place.is_ready("brim-0"));
     assert_eq!(files(), before);
