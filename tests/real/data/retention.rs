@@ -389,22 +389,27 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
 fn soak_pruning_reads_each_snapshot_twice_at_most_and_lists_the_bucket_once() {
     skip_unless_may_break!("scheduled backups");
     let server = server();
-    let place = Place::new("pruned", &scheduled_file("", &bucket(&server), "keep = 1000\nkeep_daily = 1000"));
+    let place = Place::new("pruned", &scheduled_file("", &bucket(&server), "keep = 1"));
     begin(&place, "");
     place.apply(&[]);
     back_up(&place, "first");
-    let first = listed(&place, "path").remove(0);
+    // Retention reads the snapshots of another cluster like its own, but spends no time on deleting them.
+    let cluster = listed(&place, "cluster_id").remove(0);
+    let of_other_cluster = |name: &str| name.replace(cluster.as_str().expect("an ID"), "1");
+    let first = of_other_cluster(listed(&place, "path")[0].as_str().expect("a path"));
+    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
+    for file in Vec::from_iter(files) {
+        fs::rename(file.path(), of_other_cluster(&file.path().to_string_lossy())).expect("our own file");
+    }
     for ages in [1..50, 50..5000] {
         let count = usize::try_from(ages.end).expect("few");
-        add_older_copies(&server, first.as_str().expect("a path"), ages);
+        add_older_copies(&server, &first, ages);
         let before = server.requests().len();
         back_up(&place, &format!("beside-{count}"));
         let requests = server.requests().split_off(before);
         let pages = requests.iter().filter(|line| line.contains("list-type=2")).count();
         println!("{count} snapshots: {} requests, {pages} of them pages", requests.len());
-        // Only the 1,000 newest snapshots and the last of each day stay, and deleting one of the others takes four requests.
-        let deletions = 4 * count.saturating_sub(1000);
-        assert!((count..2 * count + deletions + pages + 20).contains(&requests.len()));
+        assert!((count..2 * count + pages + 20).contains(&requests.len()));
         assert!(pages <= count * 3 / 1000 + 4);
     }
 }

@@ -14,11 +14,12 @@ const LEAST: &str =
     "[cluster]\nmembers = 1\n[network]\npolicy = true\n[maintenance]\ndefragment = \"@yearly\"\n";
 
 /// A stack that runs, one that is still to be created, one whose PVC nobody binds,
-/// and an identity.
+/// one to restore, and an identity.
 struct Trial<'a> {
     place: &'a Place,
     other: Place,
     unbound: Place,
+    restored: Place,
     who: Identity<'a>,
     roles: Vec<Role>,
 }
@@ -29,8 +30,9 @@ impl<'a> Trial<'a> {
         place.tool("apply", &["--auto-approve"]).expect(0);
         let other = place.beside("another", "[cluster]\nmembers = 1\n");
         let unbound = place.beside("unbound", "[cluster]\nmembers = 1\n[storage]\nclass = \"\"\n");
+        let restored = place.beside("restored", "[cluster]\nmembers = 1\n");
         let roles = files.iter().flat_map(|file| Role::of(place, file)).collect();
-        Trial { place, other, unbound, who, roles }
+        Trial { place, other, unbound, restored, who, roles }
     }
 
     /// Leaves out one of these permissions after the other.
@@ -118,12 +120,12 @@ impl<'a> Trial<'a> {
 
     /// Whether the second phase of `--restore previous` stops before it stops a member.
     fn cannot_finish_an_undo(&self) -> bool {
-        let restored = self.place.beside("restored", "[cluster]\nmembers = 1\n");
+        let restored = &self.restored;
         restored.apply(&[]);
         restored.tool("backup", &[]).expect(0);
         restored.apply(&["--restore", "latest", "--allow-downtime", "--allow-rollback"]);
         let undo = ["--restore", "previous", "--allow-downtime", "--allow-rollback", "--auto-approve"];
-        says(&self.who.tool_on(&restored, "apply", &undo).expect(5), "`watch` permission")
+        says(&self.who.tool_on(restored, "apply", &undo).expect(5), "`watch` permission")
     }
 
     fn status_says(&self, words: &str) -> bool {

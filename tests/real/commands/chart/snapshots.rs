@@ -71,8 +71,12 @@ fn soak_chart_job_fails_and_says_why_if_scheduled_backups_fail_their_test() {
         ",backup.bucket=s3://missing,backup.endpoint=http://{},backup.secret=bucket,backup.schedule=@yearly",
         server.address
     );
+    install(&place, "");
+    place.kubectl(&["delete", "jobs", "--all", "--cascade=foreground"]).expect(0);
     // The hook would repeat the test four times.
-    install(&place, &format!("{backup} --no-hooks"));
+    place
+        .helm(&format!("upgrade shop {CHART} --set tool.image={IMAGE},{ONE_MEMBER}{backup} --no-hooks"))
+        .expect(0);
     place.kubectl(&["wait", "jobs", "--all", "--for=condition=Failed", "--timeout=300s"]).expect(0);
     let log = place.kubectl(&["logs", "-l", "job-name", "--tail=-1"]).expect(0).stdout;
     println!("{log}");
