@@ -93,10 +93,10 @@ fn soak_shipped_workflows_comment_on_a_pull_request_and_apply_the_approved_plan(
     fs::write(&place.file, &file).expect("a writable file");
     place.is_settled(1);
 
-    // Only a plan that reads the bucket knows that a shorter retention affects no snapshot yet.
+    // A shorter retention gives the same plan to a pull request, which may not read the bucket.
     fs::write(&place.file, edited(&file, "keep = 28", "keep = 27")).expect("a writable file");
     let trusted = place.tool("plan", &["--json"]).expect(0).json();
-    let untrusted = place.tool("plan", &["--json", "--untrusted"]).expect(3).json();
+    let untrusted = place.tool("plan", &["--json", "--untrusted"]).expect(0).json();
     assert!(trusted["digest"].is_string() && untrusted["digest"] == trusted["digest"], "{untrusted}");
 }
 
