@@ -72,6 +72,12 @@ impl Leaks {
         assert!(self.is_shown, "nothing shows the text planted in {subject}, so the test proves nothing");
     }
 
+    /// Adds what another thread has found.
+    pub fn merge(&mut self, other: Leaks) {
+        self.found.extend(other.found);
+        self.is_shown |= other.is_shown;
+    }
+
     fn check_message_text(&mut self, text: &str, place: &str) {
         for line in text.split('\n') {
             self.check_line(line, text_before_lookalikes(line).next().is_some(), place);

@@ -1,5 +1,7 @@
 //! Plants text in the strings and keys of stored recordings.
 
+use std::{path::Path, thread};
+
 use serde_json::json;
 
 use crate::{
@@ -8,20 +10,28 @@ use crate::{
     scene::{self, Scene},
 };
 
-/// Plants text in the recordings below `dir`. The sample is every `step`th string.
+/// Plants text in the recordings below `dir`, each in its own thread. The sample is every `step`th string.
 fn assert_strings_stay_text(dir: &str, step: usize) {
+    let dirs = scene::dirs_with_recordings(dir).into_iter();
+    let threads = Vec::from_iter(dirs.map(|dir| thread::spawn(move || leaks_in_recording(&dir, step))));
     let mut leaks = Leaks::default();
-    for dir in scene::dirs_with_recordings(dir) {
-        let scene = Scene::load(&dir);
-        for (path, original) in plant::strings(&scene.recording).iter().step_by(plant::sample_step(step)) {
-            for text in plant::texts(original) {
-                if let Some(observed) = scene::observed(&plant::replaced(&scene.recording, path, &text)) {
-                    scene.check(observed, &format!("{}: {path}", dir.display()), &mut leaks);
-                }
+    for thread in threads {
+        leaks.merge(thread.join().expect("no check panics"));
+    }
+    leaks.assert_none(dir);
+}
+
+fn leaks_in_recording(dir: &Path, step: usize) -> Leaks {
+    let mut leaks = Leaks::default();
+    let scene = Scene::load(dir);
+    for (path, original) in plant::strings(&scene.recording).iter().step_by(plant::sample_step(step)) {
+        for text in plant::texts(original) {
+            if let Some(observed) = scene::observed(&plant::replaced(&scene.recording, path, &text)) {
+                scene.check(observed, &format!("{}: {path}", dir.display()), &mut leaks);
             }
         }
     }
-    leaks.assert_none(dir);
+    leaks
 }
 
 #[test]
