@@ -21,7 +21,7 @@ inputs:
   soak:
     description: For `apply`, how long each wave must stay healthy before the next one starts, such as `10m`
   strict-snapshot:
-    description: "`true` for `apply` to stop before it deletes or replaces data, if its snapshot cannot get into the stack's bucket"
+    description: "`true` for `apply` to stop before it deletes or replaces data, if its snapshot cannot get into the stack's bucket. This does not hold back the recovery of a cluster that is down"
   sha256:
     description: The checksum that the release archive must have. By default, the one that the release lists
   release:

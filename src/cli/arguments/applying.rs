@@ -168,6 +168,8 @@ pub struct RunFlags {
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,
     /// Stop if a snapshot cannot be uploaded to the bucket, instead of continuing with a local copy
+    ///
+    /// This does not hold back the recovery of a cluster that is down, unless the plan also deletes a PVC.
     #[arg(long)]
     pub strict_snapshot: bool,
     /// Print events to standard output as JSON, one per line
