@@ -74,7 +74,9 @@ impl Leaks {
 
     /// Adds what another thread has found.
     pub fn merge(&mut self, other: Leaks) {
-        self.found.extend(other.found);
+        for (leak, place) in other.found {
+            self.found.entry(leak).or_insert(place);
+        }
         self.is_shown |= other.is_shown;
     }
 
