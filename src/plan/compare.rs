@@ -144,7 +144,11 @@ fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) 
     let used = used.contains(key);
     let works = matches!(
         reason,
-        IssueReason::Names(_) | IssueReason::Ca | IssueReason::Rotation(_) | IssueReason::Expiring(0..)
+        IssueReason::Names(_)
+            | IssueReason::Ca
+            | IssueReason::Rotation(_)
+            | IssueReason::Unguarded
+            | IssueReason::Expiring(0..)
     );
     used && !works
 }

@@ -22,7 +22,8 @@ use crate::{
     value::{
         binding,
         certificate::{Ca, Facts, Request, Side, Usage},
-        object::ObjectKey,
+        object::{Kind, ObjectKey},
+        repair::{MAY, Repair},
     },
     world::observed::{Live, Lookup},
 };
@@ -213,6 +214,7 @@ impl CertificateChecker<'_> {
                 return Verdict::Good;
             }
             _ if left < i64::from(desired.stack.tls.renew_before_days) => IssueReason::Expiring(left),
+            _ if secret.request.ends_with_ca && has_renewing_guard(desired, live) => IssueReason::Unguarded,
             _ => return Verdict::Good,
         };
         Verdict::Issue(reason)
@@ -236,6 +238,12 @@ impl CertificateChecker<'_> {
             _ => None,
         }
     }
+}
+
+/// Whether the live guard may renew certificates, whatever the stack file now says.
+fn has_renewing_guard(desired: &Desired, live: &Live) -> bool {
+    let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
+    mandate.is_some_and(|mandate| mandate.body["data"][format!("{MAY}{}", Repair::Certificates)].is_string())
 }
 
 /// Returns how many days before its expiry a CA is renewed.
@@ -389,6 +397,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
         IssueReason::Names(text) => format!(", because its names change: {text}"),
         IssueReason::Ca => ", because its CA is renewed".to_owned(),
         IssueReason::Rotation(name) => format!(", because `{name}` replaces its CA"),
+        IssueReason::Unguarded => ", because the guard no longer renews it".to_owned(),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
     let subject = &request.subject;

@@ -578,6 +578,8 @@ pub enum IssueReason {
     Ca,
     /// The CA is being rotated. The value is the name of the new CA.
     Rotation(String),
+    /// The guard no longer renews the certificate, which expires before its CA.
+    Unguarded,
     /// Some of the names in the certificate are missing or wrong.
     Names(String),
     /// The certificate is unusable. The value says why: another CA signed it, it does not match its key, or it
