@@ -96,7 +96,7 @@ pub use approval::digest::{Digest, Part};
 pub(crate) use approval::same_action::destroys_different_data;
 pub use approval::same_action::{action_hashes, fields_set_by_others, is_left_of, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
-pub(crate) use check::{applications, eviction};
+pub(crate) use check::{applications, eviction, server_name};
 pub use compare::predict::predict;
 pub use data::data_dirs::with_reconciled_journal;
 pub(crate) use data::keys::is_key_restore;

@@ -41,6 +41,7 @@ pub mod placement;
 pub mod quota;
 mod room;
 pub mod scheduling;
+pub(crate) mod server_name;
 mod shared_nodes;
 mod storage_class;
 mod stranded;

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use super::{
     Check, CheckKind, Draft, Intent, WarningCode, action_hashes,
-    check::{applications, backup_volume, migration, open_ports},
+    check::{applications, backup_volume, migration, open_ports, server_name},
     data::{
         data_place, encryption, keys,
         misdirected::Misdirected,
@@ -119,6 +119,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     backup_volume::check(plan, desired, &observed.live, intent);
     access::consent::check(plan, desired, observed);
     open_ports::check(plan, desired, &observed.live);
+    server_name::check(plan, desired, observed);
     migration::check(plan, desired, &observed.live, intent);
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);

@@ -53,7 +53,7 @@ pub fn notes(desired: &Desired, live: &Live) -> Vec<Warning> {
 }
 
 /// The etcd option that serves the HTTP API.
-const GATEWAY_OPTION: &str = "enable-grpc-gateway";
+pub(super) const GATEWAY_OPTION: &str = "enable-grpc-gateway";
 
 const GATEWAY_ADVICE: &str = "Clients such as Patroni and APISIX need that API, and get 404 without it. If you have \
      any, remove the option from `etcd.extra_args` or `etcd.extra_env`, and apply";
@@ -74,7 +74,7 @@ pub(crate) fn disabling_gateway_warning(desired: &Desired, live: &Live) -> Optio
     })
 }
 
-fn disables_gateway(stateful_set: &Object) -> bool {
+pub(super) fn disables_gateway(stateful_set: &Object) -> bool {
     let value = stateful_set.etcd().and_then(|etcd| option(etcd, GATEWAY_OPTION));
     // etcd parses the value with Go's `strconv.ParseBool`.
     value.is_some_and(|value| ["false", "f", "0"].contains(&value.to_lowercase().as_str()))

@@ -238,6 +238,8 @@ warning_codes! {
         RoleLosesPermission: FailsVisibly,
         /// A removed client may hold certificates that an earlier release did not record.
         SerialNumbersUnknown: ExistingFault,
+        /// The members run with a server certificate that is named after an etcd user.
+        ServerCertificateNamesUser: ExistingFault,
         /// The stack refuses clients that the move's source accepts.
         SourceClientsRefused: FailsVisibly,
         SourceLimitHigher: FailsVisibly,

@@ -65,6 +65,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.add_notes(evictions.describe_unchecked());
     status.add_attention(evictions.obstacles);
     status.add_attention(clients::unknown_user_warnings(desired, &roster));
+    status.add_attention(plan::server_name::describe_running(desired, observed));
     status.add_attention(clients::resized_pod_warnings(desired, live, &roster));
     status.add_attention(disks::disk_warnings(desired, &roster));
     status.add_attention(plan::revocation::describe_missing_list(desired, live));
