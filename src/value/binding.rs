@@ -63,6 +63,8 @@ pub struct Bound {
     pub is_ours: bool,
     /// Whether the Secret contains data but does not belong to this stack.
     pub is_taken: bool,
+    /// The other stack that has written the Secret, as `NAMESPACE/NAME`.
+    pub other_stack: Option<String>,
     /// Whether the Secret already contains everything that we would write.
     pub is_current: bool,
     /// Whether the Secret contains a password for this user.

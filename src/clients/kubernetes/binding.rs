@@ -169,6 +169,7 @@ fn compare_binding_secret(binding: &Binding, found: &Value, wanted: &Values) -> 
         exists: !found.is_null(),
         is_ours,
         is_taken: !is_ours && !live_values.is_empty(),
+        other_stack: metadata["annotations"][COPY_OF].as_str().filter(|_| !is_ours).map(str::to_owned),
         is_current: has_all("labels") && has_all("annotations") && wanted.iter().all(is_as_wanted),
         has_password: is_ours
             && live_values.contains_key("password")

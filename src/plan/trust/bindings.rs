@@ -55,9 +55,10 @@ fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
             Ok(Bound { exists: is_written, is_ours: is_written, is_current: is_written, ..Bound::default() })
         }
         Some(Err(why)) => Err(format!("`{key}` cannot be read: {why}")),
-        Some(Ok(bound)) if bound.is_taken && binding.targets_secret_copy() => {
-            Err(format!("`{key}` has data that this stack has not written"))
-        }
+        Some(Ok(bound)) if bound.is_taken && binding.targets_secret_copy() => Err(match &bound.other_stack {
+            Some(other) => format!("`{key}` was written by the stack `{other}`"),
+            None => format!("`{key}` has data that this stack has not written"),
+        }),
         Some(Ok(Bound { refusal: Some(why), .. })) => Err(format!("`{key}` cannot be written: {why}")),
         Some(Ok(bound)) => Ok(bound.clone()),
     }
@@ -363,12 +364,19 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
     let namespace = namespace.as_deref().unwrap_or_default();
     let stack = binding.object.annotation(COPY_OF).unwrap_or_default();
     let kubectl = Command::kubectl(["-n", namespace]);
+    let annotate =
+        kubectl.clone().args(["annotate", "secret", name, "--overwrite", &format!("{COPY_OF}={stack}")]);
     match live.bound.get(&binding.object.key) {
+        Some(Ok(Bound { is_taken: true, other_stack: Some(other), .. })) => message!(
+            "remove this entry from `[[tls.users]]`, or choose another `secret`. Only if the application should \
+             switch from the cluster of `{other}` to this one, run {annotate}",
+            other,
+            annotate
+        ),
         Some(Ok(bound)) if bound.is_taken => message!(
             "choose another `secret`, or let this stack overwrite the existing Secret's keys by running \
              {annotate}",
-            annotate =
-                kubectl.args(["annotate", "secret", name, "--overwrite", &format!("{COPY_OF}={stack}")])
+            annotate
         ),
         Some(Ok(Bound { refusal: Some(why), .. })) if why.contains("not found") => {
             message!(
