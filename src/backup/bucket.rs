@@ -216,6 +216,11 @@ impl Bucket {
         self
     }
 
+    /// Adds private keys to those from the environment. `keys` has the format of [`VARIABLE`].
+    pub(crate) fn add_private_keys(&mut self, keys: &str) {
+        self.keys.private.extend(["\n", keys]);
+    }
+
     /// Adds the compression and encryption suffixes that a new snapshot or segment gets.
     pub(crate) fn name_with_suffixes(&self, plain: &str) -> String {
         Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.encoded_name(plain)

@@ -366,7 +366,11 @@ impl<'a> Store<'a> {
             Some(relay) => Bucket::through_relay(address, relay),
             None => Bucket::open(address, self.settings, self.extra_ca.as_deref()),
         });
-        Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.with_encoding(self.encoding))
+        let mut bucket = bucket.map_err(|error| Error::Bucket(address.cloud, error))?;
+        if pod::start_failure().await.is_some() {
+            bucket.add_private_keys(&Box::pin(pod::read_private_keys()).await.unwrap_or_default());
+        }
+        Ok(bucket.with_encoding(self.encoding))
     }
 
     /// Runs `work` on the store's change log. Fails for a local store.

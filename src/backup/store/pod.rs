@@ -95,7 +95,7 @@ pub(super) async fn start_failure() -> Option<String> {
     ALLOWED.try_with(Arc::clone).ok()?.1.lock().await.start_failure.clone()
 }
 
-/// Reads the private keys that a relay pod would have, for a local snapshot that no pod can read. Returns `None` if
+/// Reads the private keys that a relay pod would have, for backups that this machine reads itself. Returns `None` if
 /// this command may not start such a pod, or cannot read its Secret.
 pub(super) async fn read_private_keys() -> Option<String> {
     let allowed = ALLOWED.try_with(Arc::clone).ok().filter(|allowed| allowed.0.decrypts)?;
@@ -135,6 +135,9 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
     if let Some(pvc) = address.pvc_name() {
         return Err(bucket::Error::Refused { what: format!("starting a pod with PVC `{pvc}`"), reason: why });
     }
+    if !bucket::has_credentials(backup.bucket.cloud) && !is_readable_from_here(&backup).await {
+        return Err(bucket::Error::Settings(describe_lack_of_access(&backup, &why)));
+    }
     report(Update::Note(format!(
         "cannot read {} from a pod, so trying from this machine instead: {why}",
         backup.bucket
@@ -142,6 +145,24 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
     state.is_direct = Some(true);
     state.start_failure = Some(why);
     Ok(None)
+}
+
+/// Whether the bucket answers a request from this machine.
+async fn is_readable_from_here(backup: &Backup) -> bool {
+    let ask =
+        async { Bucket::open(&backup.bucket, Some(backup), None)?.size(&backup.bucket.below("hello")).await };
+    matches!(tokio::time::timeout(super::OPTIONAL_REQUEST_TIMEOUT, ask).await, Ok(Ok(_)))
+}
+
+fn describe_lack_of_access(backup: &Backup, why_no_pod: &str) -> String {
+    let secret = backup.pods().and_then(|pods| pods.secret);
+    let like = secret.map_or_default(|secret| format!(", like those in `Secret/{secret}`"));
+    format!(
+        "this machine has no credentials for {}, and no pod can read it, because {}. Either fix that, or set \
+         environment variables with credentials that can read the bucket{like}",
+        backup.bucket,
+        why_no_pod.trim_end_matches('.')
+    )
 }
 
 /// Whether another command's relay pod can be deleted. A running pod exits on its own. An unscheduled pod would stay
@@ -158,12 +179,7 @@ impl Pods {
     async fn can_read_directly(&self, backup: &Backup) -> bool {
         let lacks_key =
             self.decrypts && !backup.encrypt_to.is_empty() && std::env::var_os(VARIABLE).is_none();
-        let ask = async {
-            Bucket::open(&backup.bucket, Some(backup), None)?.size(&backup.bucket.below("hello")).await
-        };
-        !lacks_key
-            && bucket::has_credentials(backup.bucket.cloud)
-            && matches!(tokio::time::timeout(super::OPTIONAL_REQUEST_TIMEOUT, ask).await, Ok(Ok(_)))
+        !lacks_key && bucket::has_credentials(backup.bucket.cloud) && is_readable_from_here(backup).await
     }
 
     fn settings_for_pvc(&self, address: &Address) -> Backup {

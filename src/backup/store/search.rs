@@ -61,12 +61,8 @@ impl Store<'_> {
             Ok(Ok(catalog)) => return self.describe_search(catalog.known),
             Ok(Err(error)) if effort == Effort::Quick => error.message(),
             Ok(Err(error)) => match pod::start_failure().await {
-                Some(why) if self.has_credentials() => {
-                    format!("no pod can read it, because {why}. Neither can this machine: {error}").into()
-                }
-                // The error is then only about the cloud's metadata service.
                 Some(why) => {
-                    format!("this machine has no credentials, and no pod can read it, because {why}").into()
+                    format!("no pod can read it, because {why}. Neither can this machine: {error}").into()
                 }
                 None => error.with_help(),
             },
