@@ -222,6 +222,9 @@ pub struct Draft {
     /// The requested one-time operations, resolved to the exact members and objects that they affect.
     #[serde(rename = "intended")]
     pub resolved_intent: ResolvedIntent,
+    /// The part of `resolved_intent` that the user has asked for, without what the planner has added.
+    #[serde(skip)]
+    pub requested: ResolvedIntent,
     /// A snapshot that an earlier run saved. This run keeps the snapshot's entry in the journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,

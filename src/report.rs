@@ -25,10 +25,10 @@ pub mod status;
 mod unfinished;
 pub mod waves;
 
-pub use crate::world::observed::audit::{Audit, ChangedNames, NameList};
+pub use crate::world::observed::audit::{Audit, ChangedNames, Effects, NameList};
 pub use action::describe;
 pub use history::{Ended, Entry, History, history};
-pub(crate) use history::{changed_names, describe_recent_repairs};
+pub(crate) use history::{changed_names, describe_recent_repairs, effects};
 pub use last_apply::{LastApply, last_apply};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{format_failed_reads, reasons};
@@ -178,31 +178,31 @@ pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> Stri
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
     let version = had.map_or_default(|had| format!(", etcd {had} -> {}", plan.version));
-    let numbers = format_counts(plan, plan.steps.len() + usize::from(made_namespace));
+    // The entry counts the steps by itself, because a run can have several plans.
+    let numbers = format_counts(plan, "");
     format!(
         "{first}{numbers}{version}{}",
-        requested(&unfinished::describe_requested_operations(&plan.resolved_intent))
+        requested(&unfinished::describe_requested_operations(&plan.requested))
     )
 }
 
 /// Summarises a plan as counts of changed objects, steps and voters.
 pub fn in_numbers(plan: &Plan) -> String {
-    format_counts(plan, plan.steps.len())
+    format_counts(plan, &format!(", {}", count(plan.steps.len(), "step")))
 }
 
-fn format_counts(plan: &Plan, steps: usize) -> String {
+fn format_counts(plan: &Plan, steps: &str) -> String {
     let Counts { create, change, recreate, release, delete } = plan.counts();
-    let release = if release > 0 { format!("{release} to release, ") } else { String::new() };
+    let release = if release > 0 { format!(", {release} to release") } else { String::new() };
     let recreate = if recreate > 0 { format!("{recreate} to recreate, ") } else { String::new() };
     let access = match plan.access_changes() {
         0 => String::new(),
-        changes => format!("{}, ", count(changes, "access change")),
+        changes => format!(", {}", count(changes, "access change")),
     };
     let before = plan.voters.before;
     let after = plan.voters.after;
-    let steps = count(steps, "step");
     let voters = if before + after > 0 { format!(", voters {before} -> {after}") } else { String::new() };
     format!(
-        "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}{voters}"
+        "{create} to create, {change} to change, {recreate}{delete} to delete{release}{access}{steps}{voters}"
     )
 }

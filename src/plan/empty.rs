@@ -40,6 +40,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         recorded: recorded_cluster(desired, live).ok().flatten(),
         version: desired.stack.version.to_string(),
         resolved_intent: ResolvedIntent::default(),
+        requested: ResolvedIntent::default(),
         saved: None,
         inventory: Inventory::default(),
         guard: guard_record(desired, observed),

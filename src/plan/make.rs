@@ -39,7 +39,7 @@ use crate::{
     desired::Desired,
     world::{
         observed::{
-            DryRun, Observed,
+            DryRun, Observed, ResolvedIntent,
             journal::{Adopted, Ending},
         },
         roster::Roster,
@@ -94,7 +94,17 @@ pub(super) fn draft_for_approval<'a>(
     check(&mut plan, desired, observed, intent, now);
     keys::hide_names_unless_requested(&mut plan, intent);
     revoking::postpone_blocked_restarts(&mut plan, desired);
+    plan.requested = requested_operations(&plan.resolved_intent, intent);
     Drafted { plan, accepted, dry_runs }
+}
+
+/// Leaves out the operations that the planner can add by itself, such as the restart that closes open watches.
+fn requested_operations(resolved_intent: &ResolvedIntent, intent: &Intent) -> ResolvedIntent {
+    let mut requested = resolved_intent.clone();
+    requested.restart.retain(|_, _| intent.restart);
+    requested.replace.retain(|name, _| intent.replace.contains(name));
+    requested.take.retain(|field| intent.take.contains(field));
+    requested
 }
 
 /// If `check` is the dry run of a new pod or PVC, returns its outcome and the warnings of admission control. The

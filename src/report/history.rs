@@ -1,15 +1,18 @@
 //! The runs of `apply` that the journal records.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 use serde::Serialize;
 
 use crate::{
-    plan::{Plan, Subject},
+    desired::parse_applied_stack,
+    plan::{Action, Grant, Plan, Subject, Verb},
     stack::changed_keys,
     value::object::Named,
     world::observed::{
         Journal, LeaseHolder,
-        audit::{Audit, ChangedNames},
+        audit::{Audit, ChangedNames, Effects},
         guard::Proofs,
         journal::{PastRun, RunRecord, Snapshot, StepCount},
     },
@@ -47,6 +50,9 @@ pub struct Entry {
     pub summary: String,
     /// Who made the run and what it changed. `None` if it changed nothing, or if an earlier release made it.
     pub audit: Option<Audit>,
+    /// The run's allowances, and whose access it changed.
+    #[serde(flatten)]
+    pub effects: Effects,
     /// The snapshot that the run saved, if any.
     pub snapshot: Option<Snapshot>,
     /// The guard's repairs, each with the evidence that justified it. Empty if a user started the run.
@@ -73,10 +79,37 @@ pub fn history(stack: &str, namespace: &str, journal: &Journal, holder: Option<&
         entry(run.into(), if holds_lock { Ended::GoesOn } else { Ended::Stopped })
     });
     let earlier = journal.history.iter().map(|run| entry(run.clone(), Ended::Stopped));
-    History {
-        stack: stack.to_owned(),
-        namespace: namespace.to_owned(),
-        runs: current.into_iter().chain(earlier).collect(),
+    let mut runs: Vec<Entry> = Vec::new();
+    for run in current.into_iter().chain(earlier) {
+        match runs.last_mut() {
+            Some(later) if later.continues(&run) => later.absorb_earlier_part(run),
+            _ => runs.push(run),
+        }
+    }
+    History { stack: stack.to_owned(), namespace: namespace.to_owned(), runs }
+}
+
+impl Entry {
+    /// Whether the same process went on from the plan of `earlier` to this one. For example, a restore can only plan
+    /// the users once the members are running, and the journal records each of its plans as a run.
+    fn continues(&self, earlier: &Entry) -> bool {
+        earlier.finished_at.is_none()
+            && earlier.repairs.is_empty()
+            && earlier.who == self.who
+            && earlier.digest == self.digest
+    }
+
+    /// Merges the earlier part of the same run into this entry, whose steps are numbered after those of that part.
+    fn absorb_earlier_part(&mut self, earlier: Entry) {
+        self.started_at = earlier.started_at;
+        self.summary = earlier.summary;
+        self.snapshot = earlier.snapshot.or(self.snapshot.take());
+        self.effects.add(earlier.effects);
+        match (&mut self.audit, earlier.audit) {
+            (Some(audit), Some(earlier)) => audit.changed.add(earlier.changed),
+            (None, earlier) => self.audit = earlier,
+            (Some(_), None) => {}
+        }
     }
 }
 
@@ -91,6 +124,7 @@ fn entry(run: PastRun, if_unfinished: Ended) -> Entry {
         steps: run.steps,
         summary: run.summary,
         audit: run.audit,
+        effects: run.effects,
         snapshot: run.snapshot,
         repairs: run.repairs,
     }
@@ -118,6 +152,29 @@ pub(crate) fn changed_names(plan: &Plan, last: Option<&RunRecord>, text: &str) -
         objects: plan.changes.iter().map(|change| Named::from(&change.key).to_string()).collect(),
         users: users.into_iter().collect(),
         roles: roles.into_iter().collect(),
+    }
+}
+
+/// Names the allowances of `plan`, and whose access it begins or ends. See [`changed_names`] for the other arguments.
+pub(crate) fn effects(plan: &Plan, last: Option<&RunRecord>, text: &str) -> Effects {
+    let clients_in = |text: &str| {
+        let users = parse_applied_stack(text).map_or_default(|stack| stack.tls.users);
+        BTreeSet::from_iter(users.iter().map(|user| format!("client {}", user.name)))
+    };
+    let new_clients = &clients_in(text) - &last.map_or_default(|last| clients_in(&last.stack));
+    let revoked = plan.steps.iter().flat_map(|step| &step.actions).flat_map(|action| match action {
+        Action::RevokeCertificates { certificates } => certificates.as_slice(),
+        _ => &[],
+    });
+    let users_with = |verb: Verb| {
+        let changes = plan.access.iter().filter(move |change| change.verb == Some(verb));
+        changes.filter(|change| matches!(change.of, Subject::User(_))).map(|change| change.of.to_string())
+    };
+    let revoked_clients = revoked.map(|certificate| format!("client {}", certificate.client()));
+    Effects {
+        allowances: plan.grants().0.iter().map(Grant::flag).map(|flag| flag.to_string()).collect(),
+        access_began: new_clients.into_iter().chain(users_with(Verb::Create)).collect(),
+        access_ended: revoked_clients.chain(users_with(Verb::Delete)).collect(),
     }
 }
 

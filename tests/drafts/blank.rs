@@ -30,6 +30,7 @@ pub fn blank() -> Draft {
         recorded: None,
         version: "3.6.18".into(),
         resolved_intent: Default::default(),
+        requested: Default::default(),
         saved: None,
         guard: Default::default(),
         kept_accounts: None,

@@ -35,6 +35,7 @@ pub fn run() -> RunRecord {
 
 fn past(finished_at: Option<Timestamp>) -> PastRun {
     PastRun {
+        effects: Default::default(),
         repairs: Default::default(),
         unknown: Default::default(),
         audit: None,

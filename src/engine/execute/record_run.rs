@@ -85,6 +85,7 @@ impl<W: World> Run<'_, W> {
             resolved_intent: plan.resolved_intent.clone(),
             summary,
             audit: self.build_audit_record(plan).await,
+            effects: crate::report::effects(plan, self.journal.run.as_ref(), stack),
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),

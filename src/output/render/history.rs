@@ -3,7 +3,7 @@
 use super::style::{Style, count, escaped, when};
 use crate::{
     plan::Digest,
-    report::{Audit, ChangedNames, Ended, Entry, History, NameList, short_name},
+    report::{Audit, ChangedNames, Effects, Ended, Entry, History, NameList, short_name},
 };
 
 /// Renders a stack's history, with one paragraph per run.
@@ -55,7 +55,8 @@ fn render_run(run: &Entry, style: Style) -> String {
     if !run.summary.is_empty() {
         text += &style.line("  ", 4, &run.summary);
     }
-    for line in run.audit.iter().flat_map(|audit| describe_changes(&audit.changed)) {
+    let changes = run.audit.iter().flat_map(|audit| describe_changes(&audit.changed));
+    for line in describe_effects(&run.effects).into_iter().chain(changes) {
         text += &style.line("  ", 4, &line);
     }
     if let Some(snapshot) = &run.snapshot {
@@ -78,13 +79,25 @@ fn describe_origin(audit: &Audit) -> Vec<String> {
     [user].into_iter().chain(commit).collect()
 }
 
-/// Returns a line for each kind of thing that has changed.
+fn describe_effects(Effects { allowances, access_began, access_ended }: &Effects) -> Vec<String> {
+    describe_lists(&[("allowed", allowances), ("access began", access_began), ("access ended", access_ended)])
+}
+
 fn describe_changes(ChangedNames { settings, objects, users, roles }: &ChangedNames) -> Vec<String> {
-    let describe = |(label, NameList { names, omitted }): (&str, &NameList)| {
+    describe_lists(&[
+        ("settings", settings),
+        ("objects", objects),
+        ("etcd users", users),
+        ("etcd roles", roles),
+    ])
+}
+
+/// Returns a labelled line for each list that is not empty.
+fn describe_lists(lists: &[(&str, &NameList)]) -> Vec<String> {
+    let describe = |(label, NameList { names, omitted }): &(&str, &NameList)| {
         let more = (*omitted > 0).then(|| format!("{omitted} more"));
         let parts = Vec::from_iter(names.iter().cloned().chain(more));
         (!parts.is_empty()).then(|| format!("{label}: {}", parts.join(", ")))
     };
-    let lists = [("settings", settings), ("objects", objects), ("etcd users", users), ("etcd roles", roles)];
-    lists.into_iter().filter_map(describe).collect()
+    lists.iter().filter_map(describe).collect()
 }

@@ -45,6 +45,42 @@ pub struct ChangedNames {
     pub roles: NameList,
 }
 
+/// The allowances that a run's plan needs, and whose access it begins or ends.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Effects {
+    /// The `--allow-…` flags, each with one value. A prompt or a token may have given them.
+    pub allowances: NameList,
+    /// The clients and etcd users that get access, such as `client api`.
+    pub access_began: NameList,
+    /// The clients whose certificates are revoked, and the etcd users that are deleted.
+    pub access_ended: NameList,
+}
+
+impl Effects {
+    /// Whether there is nothing to record.
+    pub fn is_empty(&self) -> bool {
+        *self == Effects::default()
+    }
+
+    /// Adds the effects of another part of the same run.
+    pub(crate) fn add(&mut self, other: Effects) {
+        self.allowances.add(other.allowances);
+        self.access_began.add(other.access_began);
+        self.access_ended.add(other.access_ended);
+    }
+}
+
+impl ChangedNames {
+    /// Adds the changes of another part of the same run.
+    pub(crate) fn add(&mut self, other: ChangedNames) {
+        self.settings.add(other.settings);
+        self.objects.add(other.objects);
+        self.users.add(other.users);
+        self.roles.add(other.roles);
+    }
+}
+
 /// A sorted list of names, which is cut off to bound the size of the journal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -53,6 +89,15 @@ pub struct NameList {
     pub names: Vec<String>,
     /// How many more names there were.
     pub omitted: usize,
+}
+
+impl NameList {
+    fn add(&mut self, other: NameList) {
+        self.names.extend(other.names);
+        self.names.sort();
+        self.names.dedup();
+        self.omitted += other.omitted;
+    }
 }
 
 impl FromIterator<String> for NameList {

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{ResolvedIntent, UnknownFields};
 use crate::{
     value::{member::Id, repair::Proofs},
-    world::observed::audit::Audit,
+    world::observed::audit::{Audit, Effects},
 };
 
 /// One run of `apply`.
@@ -46,6 +46,9 @@ pub struct RunRecord {
     /// Who made the run and what it changes. `None` if it changes nothing, or if an earlier release made it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<Audit>,
+    /// The run's allowances, and whose access it changes. Empty if an earlier release made the run.
+    #[serde(default, skip_serializing_if = "Effects::is_empty")]
+    pub effects: Effects,
     /// The number of total and completed steps.
     #[serde(default)]
     pub steps: StepCount,
@@ -121,6 +124,9 @@ pub struct PastRun {
     /// See [`RunRecord::audit`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<Audit>,
+    /// See [`RunRecord::effects`].
+    #[serde(default, skip_serializing_if = "Effects::is_empty")]
+    pub effects: Effects,
     /// The number of total and completed steps.
     pub steps: StepCount,
     /// The snapshot that the run saved.
@@ -143,6 +149,7 @@ impl From<RunRecord> for PastRun {
             finished_at: run.finished_at,
             summary: run.summary,
             audit: run.audit,
+            effects: run.effects,
             steps: run.steps,
             snapshot: run.snapshot,
             repairs: run.resolved_intent.repairs,
