@@ -8,6 +8,8 @@
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
 //! restore_arg.rs  parses and resolves the argument of `--restore` and `drill`
+//! record.rs       writes and reads the stack's record and its encrypted CAs
+//! rehearsal.rs    the parts of `drill --in` that differ from other drills
 //! this_install.rs finds out which install a new backup belongs to
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
 //! follow.rs       creates and deletes a backup or drill pod; helper_pod.rs waits for it
@@ -32,6 +34,8 @@ pub(crate) mod in_pod;
 pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
+pub(crate) mod record;
+pub(crate) mod rehearsal;
 pub(crate) mod restore_arg;
 mod scheduled;
 pub mod snapshot;
@@ -55,6 +59,7 @@ use crate::{
     },
     desired::Desired,
     value::{
+        certificate::Credentials,
         member::DataHash,
         usage::{Scope, Usage},
     },
@@ -134,6 +139,8 @@ pub struct RestoredState {
     pub revision: i64,
     /// The data hash up to the requested revision.
     pub hash: DataHash,
+    /// The number of keys, if they were counted.
+    pub keys: Option<i64>,
 }
 
 /// A cluster whose snapshots are saved and proven.
@@ -144,6 +151,8 @@ pub struct BackupSource<'a> {
     pub writer: Writer,
     /// The desired stack, with its version replaced by the running cluster's version.
     pub desired: &'a Desired,
+    /// The credentials to use instead of the stack's admin certificate.
+    pub credentials: Option<Credentials>,
 }
 
 /// The member that is asked for a snapshot.
@@ -156,6 +165,9 @@ struct Sender<'a> {
 
 impl BackupSource<'_> {
     async fn load_operator(&self) -> Result<Operator, Error> {
+        if self.credentials.is_some() {
+            return Ok(Operator { credentials: self.credentials.clone(), password: None });
+        }
         let names = &self.desired.names;
         let credentials = match self.reader.credentials(names).await {
             Lookup::Found(found) => Some(found),

@@ -32,8 +32,8 @@ use arguments::{
     echo::escape_echoed_arguments,
 };
 use commands::{
-    apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
-    probe, scheduled, show, status, unlock, usage,
+    apply, approved, backup, backups, changes, check, comment, connect, drill, guard, history, image, init,
+    plan, probe, scheduled, show, status, unlock, usage,
 };
 use exit::Exit;
 use files::recording;
@@ -149,7 +149,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Comment(arguments) => run_on_new_runtime(comment::comment(&arguments, output), output),
         Command::Approved(arguments) => run_on_new_runtime(approved::approved(&arguments, output), output),
         Command::Backup(arguments) => run_on_new_runtime(backup::backup(&arguments, &global, output), output),
-        Command::Drill(arguments) => run_on_new_runtime(backup::drill(&arguments, &global, output), output),
+        Command::Drill(arguments) => run_on_new_runtime(drill::drill(&arguments, &global, output), output),
         Command::Backups(arguments) => {
             run_on_new_runtime(backups::backups(&arguments, &global, output), output)
         }

@@ -58,6 +58,7 @@ pub use jobs::drill::{COPY_PORT, drill_pod};
 pub(crate) use jobs::read::{listed_data_dirs, volume_lister_pod, volume_reader_key, volume_reader_pod};
 pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
+pub(crate) use jobs::record::{RECORD_MOUNT, RECORD_VOLUME};
 pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions, restore_pod_uid};
 pub use jobs::restore::{restore_pod, restored_data_dir, restorer};
 pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job, pod_labels as job_pod_labels};

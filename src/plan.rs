@@ -110,6 +110,7 @@ pub use ending::end_of_stack::deletes;
 pub use finish::{Caller, PlanInputs, PlannedFile, plan};
 pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
+pub use model::access_update::{AccessUpdate, RecordDestination, Recovered};
 pub(crate) use model::allowances::ALL_PVCS;
 pub use model::allowances::Allowances;
 pub use model::backups::PlannedBackups;
@@ -155,8 +156,9 @@ pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::due_renewals::due_renewals;
 pub use trust::loaded_cas::{Outlived, outlived};
+pub use trust::recovery::backup_to_restore;
 pub(crate) use trust::revocation::findings as revocation;
-pub(crate) use trust::{after_restore, arriving_users, bindings};
+pub(crate) use trust::{after_restore, arriving_users, bindings, recovery};
 
 /// The changes to make, the steps that make them, and anything that blocks them.
 ///
@@ -190,10 +192,12 @@ pub struct Draft {
     /// The etcd users and roles of others, as the journal will list them. `None` if they are unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_accounts: Option<BTreeSet<Account>>,
-    /// The etcd users and roles of a released stack, which the journal will list as the stack's own. A saved plan
-    /// names them in a warning.
+    /// The etcd users and roles of a released or restored stack, which the journal will list as the stack's own.
     #[serde(skip)]
     pub adopted_accounts: Option<AuthRecord>,
+    /// What else the journal will say about access, and where the stack's record goes.
+    #[serde(skip)]
+    pub access_update: AccessUpdate,
     /// The backup settings for the journal. `None` if the run leaves that record alone. A saved plan has the CronJob
     /// and a warning instead.
     #[serde(skip)]

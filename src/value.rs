@@ -39,7 +39,7 @@ pub mod route;
 pub mod safeguard;
 pub(crate) mod service_ports;
 pub mod shell;
-pub(crate) mod snapshot_name;
+pub mod snapshot_name;
 pub mod source;
 pub(crate) mod streamer;
 pub mod transfer;

@@ -81,6 +81,8 @@ const GROUPS: &[(&str, &[&str])] = &[
             "in_pod",
             "keys",
             "log",
+            "record",
+            "rehearsal",
             "restore_arg",
             "snapshot",
             "store",
@@ -153,6 +155,8 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         ],
     ),
     ("restore_arg", &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "store"]),
+    ("record", &["stack", "desired", "observed", "kubernetes", "pki", "snapshot", "store"]),
+    ("rehearsal", &["stack", "desired", "kubernetes", "pki", "record", "store"]),
     ("image", &["desired"]),
     (
         "in_pod",
@@ -162,6 +166,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "backup",
             "bucket",
             "log",
+            "record",
             "snapshot",
             "store",
             "stack",
@@ -189,6 +194,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "snapshot",
             "store",
             "keys",
+            "record",
         ],
     ),
     (
@@ -208,6 +214,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "backup",
             "keys",
             "detour",
+            "record",
             "snapshot",
             "store",
         ],
@@ -280,6 +287,8 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "snapshot",
             "bucket",
             "log",
+            "record",
+            "rehearsal",
             "store",
             "input",
             "new_pod",
@@ -440,8 +449,18 @@ const IMPURE: &[&str] = &[
 ];
 
 /// The modules that may hold private keys. Modules that build, save or render plans must not be listed.
-const HOLD_KEYS: &[&str] =
-    &["certificate", "pki", "etcd", "kubernetes", "tunnel", "execute", "backup", "cli"];
+const HOLD_KEYS: &[&str] = &[
+    "certificate",
+    "pki",
+    "etcd",
+    "kubernetes",
+    "tunnel",
+    "execute",
+    "backup",
+    "record",
+    "rehearsal",
+    "cli",
+];
 
 /// The methods of `World` that only read, and so need no lock. The writes are listed in `held.rs`.
 const WORLD_READS: &[&str] = &[

@@ -10,6 +10,7 @@ use crate::{
     },
     desired::{COPY_PORT, with_disk},
     value::{
+        key::Key,
         member::DataHash,
         object::{Object, ObjectKey},
     },
@@ -112,6 +113,8 @@ impl BackupSource<'_> {
         };
         let status = client.status().await?;
         let hash = client.hash(revision.unwrap_or(status.revision)).await?;
-        Ok((client, RestoredState { revision: status.revision, hash }))
+        // A snapshot with the CORRUPT alarm has a hash, but refuses reads.
+        let keys = client.count_keys(&Key(Vec::new())).await.ok();
+        Ok((client, RestoredState { revision: status.revision, hash, keys }))
     }
 }

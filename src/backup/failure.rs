@@ -57,6 +57,8 @@ pub enum BackupFailure {
     NotShared(io::Error),
     #[error("cannot read the details of the saved snapshot: {0}")]
     NotHandedOver(io::Error),
+    #[error("the stack's record was not stored, because it cannot be read: {0}")]
+    RecordUnread(String),
     #[error("the restored cluster cannot be read: {0}")]
     CopyUnread(etcd::Error),
 }

@@ -2,7 +2,7 @@
 //! snapshot to each other through a shared directory.
 
 use std::{
-    fs,
+    fs, io,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -14,18 +14,27 @@ use super::{
     Backup, BackupFailure, Members,
     bucket::{self, Bucket},
     log::{self, recipe::Recipe, retention::Retention, upkeep::Verdict},
+    record,
     snapshot::{self, Confirmed, Place, marks},
     store::{self, Location, Store, Stored, bucket_ca_path},
 };
 use crate::{
     clients::{input, kubernetes::Clock},
-    desired::{PROGRESS_PORT, SHARED, SNAPSHOT, received_snapshot_path, signal_file_path},
+    desired::{PROGRESS_PORT, RECORD_MOUNT, SHARED, SNAPSHOT, received_snapshot_path, signal_file_path},
     stack::Address,
     value::{
-        canonical::hex, install::Install, limit, member::DataHash, snapshot_name::Encoding,
+        canonical::hex,
+        install::Install,
+        limit,
+        member::DataHash,
+        revocation::{ACCESS_KEY, ClientRecord, RECORD_KEY},
+        snapshot_name::Encoding,
         transfer::TransferSignal,
     },
-    world::{observed::ancestry::Choice, rules::backup_choice::BackupAssessment},
+    world::{
+        observed::{ancestry::Choice, stack_record::StackRecord},
+        rules::backup_choice::BackupAssessment,
+    },
 };
 
 /// How long the restored etcd may take to start and read its data.
@@ -98,6 +107,21 @@ pub async fn store(
         Err(store::Error::NotStored { error, .. }) => Err(BackupFailure::Bucket(error)),
         Err(other) => Err(other.into()),
     }
+}
+
+/// Stores the stack's record from the files that the pod mounts. A copy of a stack that has not been adopted stores none.
+pub async fn store_record(store: &Store<'_>, install: &Install) -> Result<(), BackupFailure> {
+    let Some(id) = install.id.as_ref().filter(|_| !install.is_unadopted_copy()) else { return Ok(()) };
+    let read = |name: &str| match input::file(Path::new(RECORD_MOUNT).join(name), limit::BUCKET_REPLY) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).map_err(|error| BackupFailure::RecordUnread(error.to_string())),
+    };
+    let Some(access) = read(ACCESS_KEY)? else { return Ok(()) };
+    let access =
+        serde_json::from_slice(&access).map_err(|error| BackupFailure::RecordUnread(error.to_string()))?;
+    let clients = read(RECORD_KEY)?.map(|json| ClientRecord::parse(&json)).transpose();
+    let certificates = clients.map_err(BackupFailure::RecordUnread)?.unwrap_or_default().certificates;
+    Ok(record::store(store, id, &StackRecord { access, certificates }).await?)
 }
 
 /// Waits for the restored etcd, compares its hash with the member's, and writes the proof.

@@ -34,6 +34,7 @@ pub mod upkeep;
 #[cfg(test)]
 mod tests;
 
+use crate::value::snapshot_name::stack_of_snapshot;
 use std::fmt;
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
@@ -167,7 +168,7 @@ impl<'a> Log<'a> {
     /// cannot be parsed, for example because the snapshot was renamed.
     pub fn for_snapshot(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, StoredSnapshot)> {
         let name = plain_name(snapshot);
-        let (namespace, stack) = snapshot::stack_of_snapshot(name)?;
+        let (namespace, stack) = stack_of_snapshot(name)?;
         let stored =
             StoredSnapshot { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
         let path = snapshot.path.rsplit_once('/').map_or("", |(prefix, _)| prefix).to_owned();

@@ -13,6 +13,8 @@ use super::{
     detour::Detour,
     failure,
     log::build,
+    record,
+    rehearsal::{Certificates, with_own_certificate},
     snapshot::{self, encrypted, scratch},
     store::{self, Location, Store, Stored},
 };
@@ -20,6 +22,7 @@ use crate::{
     clients::{kubernetes::Clock, progress::report},
     desired::{drill_pod, fetching, with_disk},
     value::{
+        certificate::Credentials,
         object::{Object, ObjectKey},
         route::Route,
         transfer::Update,
@@ -37,6 +40,8 @@ pub struct Work<'a> {
     pod: Option<ObjectKey>,
     /// The file that is being proven, unless it is a temporary copy.
     unproven: Option<PathBuf>,
+    /// The server certificate of a rehearsal's pod. `None` for every other drill.
+    rehearsal_certificate: Option<Credentials>,
 }
 
 /// A snapshot that a member has sent.
@@ -55,7 +60,13 @@ enum FileLifetime {
 
 impl<'a> Work<'a> {
     pub fn new(source: BackupSource<'a>, clock: Clock, time: Duration) -> Self {
-        Work { source, clock, time, pod: None, unproven: None }
+        Work { source, clock, time, pod: None, unproven: None, rehearsal_certificate: None }
+    }
+
+    /// Makes the drill a rehearsal, which uses none of the stack's Secrets and stores no proof.
+    pub fn rehearse_with(&mut self, Certificates { server, root }: Certificates) {
+        self.source.credentials = Some(root);
+        self.rehearsal_certificate = Some(server);
     }
 
     /// Takes a snapshot. Pass the result to [`Work::keep`] to finish the backup.
@@ -97,14 +108,20 @@ impl<'a> Work<'a> {
         route: Route,
         snapshot_dir: Option<&Path>,
         is_proven: bool,
-        say: impl FnMut(&str),
+        mut say: impl FnMut(&str),
     ) -> Result<Stored, BackupFailure> {
         let backup = match taken {
             Taken::ByPod(_, stored) => return Ok(stored),
             Taken::Here(backup) => backup,
         };
         let stack = &self.source.desired.stack;
-        let stored = self.prove_and_upload(&backup, route, is_proven, say).await;
+        let stored = self.prove_and_upload(&backup, route, is_proven, &mut say).await;
+        if let Ok(stored) = &stored
+            && let Err(why) =
+                record::store_beside(&stored.location, &self.source.reader, self.source.desired).await
+        {
+            say(&format!("The stack's record was not stored beside the snapshot: {}", why.text()));
+        }
         let Some(snapshot_dir) = snapshot_dir.filter(|_| !stack.may_keep_plain_snapshot(route)) else {
             return stored;
         };
@@ -151,14 +168,14 @@ impl<'a> Work<'a> {
         &mut self,
         location: Location,
         sha256: Option<String>,
-    ) -> Result<Stored, BackupFailure> {
+    ) -> Result<(Stored, RestoredState), BackupFailure> {
         let stack = &self.source.desired.stack;
         // For a snapshot in a bucket, this directory holds any downloaded copy, and the proof until it is uploaded.
         let dir = tempfile::tempdir().map_err(BackupFailure::NoTempDir)?;
-        let (file, mut stored) = if let Some(address) = location.address_for_pods(stack)
-            && let Some(stored) = self.prove_in_bucket(&location).await?
+        let (file, (mut stored, restored)) = if let Some(address) = location.address_for_pods(stack)
+            && let Some(proven) = self.prove_in_bucket(&location).await?
         {
-            (dir.path().join(address.name()), stored)
+            (dir.path().join(address.name()), proven)
         } else {
             let file = location.fetch(stack, dir.path()).await?;
             let sha256 =
@@ -172,12 +189,15 @@ impl<'a> Work<'a> {
                 )?;
             }
             let bytes = file.metadata().map_or(0, |found| found.len());
-            (file, Stored { location, revision, sha256, bytes, proven_at: None })
+            (file, (Stored { location, revision, sha256, bytes, proven_at: None }, restored))
         };
+        if self.rehearsal_certificate.is_some() {
+            return Ok((stored, restored));
+        }
         let proven = if let Location::Local(original) = &stored.location { original } else { &file };
         stored.proven_at = Some(self.record_proof(proven, &stored.sha256)?);
         stored.location.upload_proof(stack, &file).await?;
-        Ok(stored)
+        Ok((stored, restored))
     }
 
     /// Deletes the current pod. If a file was being proven, returns a message that says where it was left.
@@ -205,7 +225,10 @@ impl<'a> Work<'a> {
     }
 
     /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.
-    async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, BackupFailure> {
+    async fn prove_in_bucket(
+        &mut self,
+        location: &Location,
+    ) -> Result<Option<(Stored, RestoredState)>, BackupFailure> {
         let stack = &self.source.desired.stack;
         let location = location.clone();
         let Described { sha256, bytes, .. } = location.describe(stack).await?;
@@ -214,8 +237,8 @@ impl<'a> Work<'a> {
             return Ok(None);
         };
         let why = match self.source.run_drill_in_pod(&pod, None, None, self.time).await {
-            Ok(RestoredState { revision, .. }) => {
-                return Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }));
+            Ok(restored @ RestoredState { revision, .. }) => {
+                return Ok(Some((Stored { location, revision, sha256, bytes, proven_at: None }, restored)));
             }
             Err(Error::NeedsHelp(why)) => why,
             // The pod's ServiceAccount may not exist.
@@ -231,7 +254,10 @@ impl<'a> Work<'a> {
     fn drill_pod(&mut self) -> Object {
         let pod = drill_pod(&self.source.desired.stack, &self.source.desired.names, &self.run_id());
         self.pod = Some(pod.key.clone());
-        pod
+        match &self.rehearsal_certificate {
+            Some(server) => with_own_certificate(pod, server),
+            None => pod,
+        }
     }
 
     fn run_id(&self) -> String {

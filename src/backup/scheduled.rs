@@ -112,7 +112,7 @@ impl Members<'_> {
         let url = self.urls.first().ok_or_else(|| etcd::Error::Unusable("there is no member".to_owned()))?;
         let client = self.client_at_address(url, format!("127.0.0.1:{COPY_PORT}"))?;
         let status = client.status().await?;
-        Ok(RestoredState { revision: status.revision, hash: client.hash(revision).await? })
+        Ok(RestoredState { revision: status.revision, hash: client.hash(revision).await?, keys: None })
     }
 
     pub(super) fn member_client(&self, url: &Uri) -> Result<Client, etcd::Error> {

@@ -55,7 +55,7 @@ pub(crate) use contents::{has_fence, read_auth};
 pub(crate) use forwarding::{SavedAndSent, save_and_send};
 use partial::{open, parent_dir, rename_and_sync, require_free_space};
 pub use stored::{Decryption, StoredSnapshot, named, outdated, proof_of, record_proof, tail};
-pub(crate) use stored::{DrillProof, PROOF, TIME, is_encrypted, record_decryption, stack_of_snapshot};
+pub(crate) use stored::{DrillProof, PROOF, TIME, is_encrypted, record_decryption};
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
 pub const TRAILER: usize = etcd::TRAILER as usize;

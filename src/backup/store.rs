@@ -33,6 +33,7 @@ use crate::{
 };
 
 mod directory;
+pub mod files;
 mod location;
 pub mod pod;
 mod prune;
@@ -108,6 +109,8 @@ pub enum Error {
     Log(log::Error),
     #[error("the stack file has no `backup.bucket`, so there is no change log")]
     NoBucket,
+    #[error("cannot encrypt a file for the backups: {0}")]
+    NotEncrypted(String),
     #[error("{error}")]
     NotStored { file: PathBuf, error: bucket::Error },
 }
@@ -317,7 +320,8 @@ pub fn bucket_ca_path() -> PathBuf {
 }
 
 impl<'a> Store<'a> {
-    fn of(stack: &'a Stack, place: Location) -> Self {
+    /// The store in this directory or below this address.
+    pub(super) fn of(stack: &'a Stack, place: Location) -> Self {
         let Stack { namespace, name, backup, .. } = stack;
         let encoding = backup.as_ref().map_or_default(Backup::encoding);
         Store {

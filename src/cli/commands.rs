@@ -9,6 +9,7 @@ pub mod check;
 pub mod comment;
 pub mod connect;
 pub mod drift;
+pub mod drill;
 pub mod guard;
 pub mod history;
 pub mod image;

@@ -8,6 +8,7 @@ pub mod maintenance;
 pub mod probe;
 pub mod read;
 pub mod receive;
+pub mod record;
 pub mod restore;
 pub mod schedule;
 pub mod stage;

@@ -69,7 +69,12 @@ pub fn stamp_for(serials: &BTreeSet<Serial>) -> String {
 
 /// Whether a StatefulSet's pod template enforces this tool's list.
 pub fn is_enforced_by(stateful_set: &Object) -> bool {
-    stateful_set.body["spec"]["template"]["metadata"]["annotations"][STAMP].is_string()
+    stamp_of(&stateful_set.body["spec"]["template"]).is_some()
+}
+
+/// Returns the [`STAMP`] of a pod template, or `None` if the template enforces no list.
+pub fn stamp_of(template: &Value) -> Option<&str> {
+    template["metadata"]["annotations"][STAMP].as_str()
 }
 
 /// Returns the serial numbers in the ConfigMap's text.

@@ -19,6 +19,7 @@
 //! api_outage         waits out an outage of the API server
 //! early_end          reports on a run that stops or loses its lock
 //! record_*           updates the journal, and the record on the first member's PVC
+//! store_record       stores the stack's record beside the backups
 //! world, live, fake  the trait for a run's reads and writes, its real implementation, and a fake for tests
 //! ```
 
@@ -97,6 +98,7 @@ mod save_snapshot;
 mod set_peer_urls;
 mod several_restarts;
 mod shared_data;
+mod store_record;
 mod template_change;
 mod unanswered;
 mod until;
@@ -221,6 +223,8 @@ struct Run<'a, W> {
     is_repair: bool,
     /// The pod that `--move-in` started in advance to receive the snapshot. `deliver` consumes this value.
     waiting_pod: Option<deliver::WaitingPod>,
+    /// Whether this run has tried in vain to store the stack's record.
+    has_failed_to_store_record: bool,
     template_change: TemplateChange,
     first_failures: template_change::FirstFailures,
 }
@@ -279,6 +283,7 @@ impl<'a, W: World> Run<'a, W> {
             replaced: BTreeMap::new(),
             is_repair: false,
             waiting_pod: None,
+            has_failed_to_store_record: false,
             template_change: TemplateChange::default(),
             first_failures: BTreeMap::new(),
         }
@@ -357,6 +362,9 @@ impl<'a, W: World> Run<'a, W> {
             if steps_until_restored_data_is_served(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;
             }
+            if store_record::ends_access(step, plan) {
+                Box::pin(self.store_record(plan)).await?;
+            }
             *done = index + 1;
             self.has_begun = false;
             let milliseconds = self.world.now().duration_since(began).as_millis();
@@ -366,6 +374,7 @@ impl<'a, W: World> Run<'a, W> {
                 milliseconds: u64::try_from(milliseconds).unwrap_or(0),
             });
         }
+        Box::pin(self.store_record(plan)).await?;
         let end =
             record_run::RunEnd { is_complete: plan.complete, has_restarted: !plan.restarts().is_empty() };
         self.record_run_end(end).await

@@ -22,7 +22,7 @@ mod earlier;
 
 /// The format version, as `MAJOR.MINOR`. A new minor version adds keys, which older releases ignore. A new major
 /// version is incompatible.
-pub const FORMAT_VERSION: &str = "1.13";
+pub const FORMAT_VERSION: &str = "1.14";
 
 /// The contents of a plan file: the plan for one stack file, or the errors that prevented planning.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use serde_json::json;
 
 use super::{
@@ -66,6 +67,8 @@ pub struct Inputs<'a> {
     pub data_dir: Option<String>,
     /// See [`PlanContext::starts_empty`].
     pub starts_empty: bool,
+    /// The current time.
+    pub now: Timestamp,
 }
 
 impl<'a> Inputs<'a> {
@@ -96,6 +99,7 @@ impl<'a> Inputs<'a> {
             snapshot,
             data_dir: context.planned_data_dir(),
             starts_empty: context.starts_empty(),
+            now: context.now,
         }
     }
 }

@@ -130,6 +130,10 @@ impl Destination {
             Fallback::KeepLocal
         };
         let route = desired.stack.snapshot_route(Saver::Run(self.from, fallback));
+        let only_reads = plan.access_update.read_only_store.is_some();
+        if only_reads && route != Route::Local && matches!(fallback, Fallback::KeepLocal | Fallback::Stop) {
+            return Route::InsteadOfBucket;
+        }
         let can_wait = route != Route::Local
             && fallback == Fallback::KeepLocal
             && self.has_usable_dir()
@@ -229,6 +233,9 @@ impl Destination {
         let bucket = stack.backup.as_ref().map_or_default(|backup| backup.bucket.to_string());
         let local = if stack.may_keep_plain_snapshot(route) { "a local" } else { "an encrypted local" };
         Some(match (route, dir) {
+            (Route::InsteadOfBucket, Some(dir)) => {
+                format!("`{dir}`{fate}, because this stack only reads `{bucket}`")
+            }
             (Route::AfterOutage, Some(dir)) => {
                 format!("`{dir}`{fate}, and copied to `{bucket}` once the members are back")
             }
@@ -273,7 +280,7 @@ impl Destination {
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
         if let Some(reason) = &obstacles.bucket
-            && route != Route::Local
+            && !matches!(route, Route::Local | Route::InsteadOfBucket)
         {
             let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::{Basis, BeforeAfter, Draft, members::cluster_health, recorded_cluster};
+use super::{AccessUpdate, Basis, BeforeAfter, Draft, members::cluster_health, recorded_cluster};
 use crate::{
     desired::Desired,
     world::{
@@ -29,6 +29,13 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         access: Vec::new(),
         kept_accounts: live.journal.found().and_then(|journal| journal.accounts.kept.clone()),
         adopted_accounts: None,
+        access_update: AccessUpdate {
+            undecided_accounts: live
+                .journal
+                .found()
+                .map_or_default(|journal| journal.undecided_accounts.clone()),
+            ..AccessUpdate::default()
+        },
         backups: None,
         keys: None,
         steps: Vec::new(),

@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 
 use super::{
     Check, CheckKind, Draft, Intent, WarningCode, action_hashes,
+    approval::same_action::resumed_run,
     check::{applications, backup_volume, migration, open_ports, server_name},
     data::{
         data_place, encryption, keys,
@@ -33,7 +34,7 @@ use super::{
     objects::dry_runs::{next_pod, next_pvc},
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
-    trust::access,
+    trust::{access, recovery, revocation},
 };
 use crate::{
     desired::Desired,
@@ -128,6 +129,10 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     earlier_snapshot::require_confirmation(plan, desired, &observed.live, intent);
     backup_volume::check(plan, desired, &observed.live, intent);
     access::consent::check(plan, desired, observed);
+    recovery::add_to_plan(plan, desired, &observed.live, now);
+    plan.access_update.revoked = revocation::revoked_serials(desired, &observed.live);
+    let is_resumed = resumed_run(plan, &observed.live).is_some();
+    revocation::consent::check(plan, desired, &observed.live, is_resumed);
     open_ports::check(plan, desired, &observed.live);
     server_name::check(plan, desired, observed);
     migration::check(plan, desired, &observed.live, intent);

@@ -1,5 +1,6 @@
 //! The types that describe a plan and its inputs.
 
+pub mod access_update;
 pub mod admission_help;
 pub mod allowances;
 pub mod backups;

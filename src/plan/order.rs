@@ -12,7 +12,8 @@
 //! 9. Delete the objects that are no longer in the stack file.
 //!
 //! Access to etcd is granted just before the client Service is created. If the Service already exists, access is
-//! granted before the membership steps. Access is revoked after those steps, unless restarts must close open watches.
+//! granted before the membership steps. Access is revoked after those steps, unless restarts must close open watches or
+//! the client Service is yet to be created.
 //! `members::budget` decides when the PodDisruptionBudget changes.
 
 use std::collections::BTreeMap;
@@ -77,8 +78,10 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(adopting::adoptions(inputs, is_immediate));
     steps.extend(labelling::pvcs(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
+    let revocation = revocation::steps(inputs.desired, inputs.live, inputs.now);
+    steps.extend(revocation.before_issuing);
     steps.extend(certificates_step(inputs, is_immediate));
-    steps.extend(revocation::step(inputs.desired, inputs.live));
+    steps.extend(revocation.after_issuing);
     let growing = moves.iter().take_while(|moved| !moved.before.rollout.grows_first.is_empty()).count();
     steps.extend(moves[..growing].iter().map(|moved| moved.step.clone()));
     steps.extend(upgrade.first.iter().cloned());
@@ -188,7 +191,7 @@ fn choose_secret_write(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &Iss
     let next = secret.ca.as_ref().and_then(|ca| rotation::incoming_ca(inputs.live, ca));
     match reason {
         IssueReason::Rotation(_) if secret.ca.is_none() => Writes::Next,
-        IssueReason::Missing if secret.ca.is_none() => Writes::First,
+        IssueReason::Missing | IssueReason::Stored { .. } if secret.ca.is_none() => Writes::First,
         _ if is_new => Writes::First,
         _ if next.is_some_and(|next| rotation::is_signed_by(inputs.live, key, next)) => Writes::ByNext,
         _ => Writes::Another,
@@ -205,6 +208,11 @@ fn certificates_title(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReaso
     if !created.is_empty() {
         let too = if created.len() == 1 { "it" } else { "them" };
         return format!("create {}, and add {too} to the trusted CAs", created.join(" and "));
+    }
+    let restored = issues.values().filter(|reason| matches!(reason, IssueReason::Stored { .. })).count();
+    if restored > 0 {
+        let issued = count(issues.len() - restored, "certificate");
+        return format!("restore {} from the backups, and issue {issued}", count(restored, "CA"));
     }
     let renewal = issues.values().all(|reason| *reason != IssueReason::Missing);
     let verb = if renewal { "renew" } else { "issue" };

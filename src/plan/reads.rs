@@ -16,6 +16,7 @@ use super::{
     new_defaults,
     ownership::{renamed_stack, restored},
     stops,
+    trust::recovery,
 };
 use crate::{
     desired::Desired,
@@ -99,6 +100,8 @@ pub(crate) enum Read {
     Snapshots,
     /// Like `Snapshots`, but waits for the store, and starts a pod if this machine cannot read it.
     SnapshotsThoroughly,
+    /// The records beside the backups, for a restore.
+    Records,
     /// The source cluster of a migration.
     Source,
     /// The users and roles in the snapshot that is to be restored.
@@ -155,6 +158,7 @@ pub(crate) const PLAN: &[Read] = &[
     Auth,
     Evidence,
     Snapshots,
+    Records,
     Source,
     SnapshotAuth,
     BackupPvc,
@@ -180,7 +184,7 @@ pub(crate) fn reads_due_at(
     let names = &desired.names;
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
-        Passwords | Kinds | LimitRanges | Budgets | GuardView => Milestone::File,
+        Passwords | Kinds | LimitRanges | Budgets | GuardView | BackupPvc => Milestone::File,
         Auth | Evidence | Snapshots | Keys | RecoveringPod | Metrics => Milestone::Members,
         _ => Milestone::Objects,
     };
@@ -204,6 +208,7 @@ pub(crate) fn reads_due_at(
                 && intent.prefix.is_none()
                 && !names.data_in_pods
         }
+        Records => recovery::backup_to_restore(desired, live, intent).is_some(),
         Source => super::move_in::needs_source_status(live, intent),
         Evidence => intent.end.is_none() && !desired.stack.hibernate,
         _ => true,

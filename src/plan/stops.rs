@@ -136,6 +136,7 @@ fn stops_for_action(
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
@@ -193,6 +194,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }

@@ -11,5 +11,6 @@ pub mod due_renewals;
 pub mod loaded_cas;
 pub mod lost_ca;
 pub mod mismatch;
+pub mod recovery;
 pub mod revocation;
 pub mod rotation;

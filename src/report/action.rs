@@ -33,6 +33,9 @@ pub fn describe(action: &Action) -> String {
         Action::MoveIn { part, .. } => format!("{part:?} the source").to_lowercase(),
         Action::RecordVersion { version } => format!("record the upgrade to {version}"),
         Action::GiveSourceBack => "lift the fence".to_owned(),
+        Action::RecordCertificates { certificates } => {
+            format!("record {}", count(certificates.len(), "certificate"))
+        }
         Action::RevokeCertificates { certificates } => {
             format!("revoke {}", count(certificates.len(), "certificate"))
         }

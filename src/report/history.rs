@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::{
     desired::parse_applied_stack,
-    plan::{Action, Grant, Plan, Subject, Verb},
+    plan::{Grant, Plan, Subject, Verb},
     stack::changed_keys,
     value::object::Named,
     world::observed::{
@@ -162,15 +162,12 @@ pub(crate) fn effects(plan: &Plan, last: Option<&RunRecord>, text: &str) -> Effe
         BTreeSet::from_iter(users.iter().map(|user| format!("client {}", user.name)))
     };
     let new_clients = &clients_in(text) - &last.map_or_default(|last| clients_in(&last.stack));
-    let revoked = plan.steps.iter().flat_map(|step| &step.actions).flat_map(|action| match action {
-        Action::RevokeCertificates { certificates } => certificates.as_slice(),
-        _ => &[],
-    });
     let users_with = |verb: Verb| {
         let changes = plan.access.iter().filter(move |change| change.verb == Some(verb));
         changes.filter(|change| matches!(change.of, Subject::User(_))).map(|change| change.of.to_string())
     };
-    let revoked_clients = revoked.map(|certificate| format!("client {}", certificate.client()));
+    let revoked_clients =
+        plan.revoked_certificates().map(|certificate| format!("client {}", certificate.client()));
     Effects {
         allowances: plan.grants().0.iter().map(Grant::flag).map(|flag| flag.to_string()).collect(),
         access_began: new_clients.into_iter().chain(users_with(Verb::Create)).collect(),

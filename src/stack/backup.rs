@@ -36,6 +36,9 @@ pub struct Backup {
     /// The public keys that everything in the bucket is encrypted to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub encrypt_to: Vec<String>,
+    /// Whether the stack's CAs are kept beside the backups.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub include_cas: bool,
     /// Whether new snapshots are compressed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub compress: bool,
@@ -102,6 +105,7 @@ impl Backup {
             endpoint: None,
             schedule: None,
             encrypt_to: Vec::new(),
+            include_cas: false,
             compress: false,
             is_stored: false,
         }
@@ -185,6 +189,11 @@ impl Stack {
     /// Returns true if `backup.encrypt_to` has a key.
     pub(crate) fn encrypts_backups(&self) -> bool {
         !self.backup_public_keys().is_empty()
+    }
+
+    /// Returns `backup.include_cas`.
+    pub(crate) fn stores_cas(&self) -> bool {
+        self.backup.as_ref().is_some_and(|backup| backup.include_cas)
     }
 
     /// Returns the Secret in which pods look for private keys. Returns `None` without `backup.encrypt_to` or
@@ -314,6 +323,14 @@ impl Address {
     pub fn below(&self, name: &str) -> Address {
         let path = if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) };
         Address { path, ..self.clone() }
+    }
+
+    /// Returns the prefix that this object is directly below.
+    pub(crate) fn parent(&self) -> Address {
+        Address {
+            path: self.path.rsplit_once('/').map_or_default(|(prefix, _)| prefix.to_owned()),
+            ..self.clone()
+        }
     }
 
     /// Returns true if both addresses are in the same bucket.

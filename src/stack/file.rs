@@ -423,6 +423,10 @@ pub(super) struct BackupSection {
     /// one of the private keys into `secret` as ESTACK_AGE_KEY. Without `image`, set that variable on your machine.
     #[schemars(length(min = 1), extend("examples" = [["age1..."]]))]
     pub encrypt_to: Option<Vec<String>>,
+    /// Keep the stack's CAs beside the backups, encrypted, so that clients keep their certificates through a recovery.
+    /// Needs `encrypt_to`, whose private keys then give full access to etcd. Defaults to `false`.
+    #[schemars(extend("default" = false))]
+    pub include_cas: Option<bool>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
     /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that CA is trusted too.
     pub secret: Option<String>,

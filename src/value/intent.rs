@@ -46,6 +46,9 @@ pub struct Intent {
     pub maintain: bool,
     /// The data to restore.
     pub restore: Option<Restore>,
+    /// The path or address of the snapshot, if `restore` names a downloaded or converted copy of it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub copied_from: Option<String>,
     /// Limits the restore to keys with this prefix. The cluster stays available while they are written.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prefix: Option<Key>,

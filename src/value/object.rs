@@ -78,9 +78,9 @@ impl FromStr for Named {
         let parts = typed.split_once('/').filter(|(_, name)| !name.is_empty());
         let (kind, name) = parts.ok_or("write it as `KIND/NAME`, such as `Service/orders`")?;
         let kind: Kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
-        // Strip the namespace, which plans print before the name. etcd user and role names may contain slashes.
+        // Strip the namespace, which plans print before the name. The names of users, roles and clients may contain slashes.
         let name = match name.rsplit_once('/') {
-            Some((_, bare_name)) if kind.scope() != Scope::Etcd => bare_name,
+            Some((_, bare_name)) if !matches!(kind.scope(), Scope::Etcd | Scope::Allowance) => bare_name,
             _ => name,
         };
         Ok(Named { kind, name: name.to_owned() })

@@ -1,6 +1,12 @@
 //! The public keys that backups are encrypted to. <https://age-encryption.org/v1>
 
-use age::{Encryptor, Identity, IdentityFile, Recipient, pq, x25519};
+use std::io::{Read as _, Write as _};
+
+use age::{
+    DecryptError, Decryptor, Encryptor, Identity, IdentityFile, Recipient,
+    armor::{ArmoredReader, ArmoredWriter, Format},
+    pq, x25519,
+};
 
 /// The prefix of every age private key.
 pub const PRIVATE: &str = "AGE-SECRET-KEY-";
@@ -41,6 +47,33 @@ pub fn encryptor(public_keys: &[String]) -> Result<Encryptor, String> {
     let keys = public_keys.iter().map(|key| parse(key)).collect::<Result<Vec<_>, _>>()?;
     Encryptor::with_recipients(keys.iter().map(|key| key.as_ref() as &dyn Recipient))
         .map_err(|error| error.to_string())
+}
+
+/// Encrypts a short text, in age's text format.
+pub fn encrypt_text(text: &str, public_keys: &[String]) -> Result<String, String> {
+    let encryptor = encryptor(public_keys)?;
+    let encrypt = || {
+        let mut writer =
+            encryptor.wrap_output(ArmoredWriter::wrap_output(Vec::new(), Format::AsciiArmor)?)?;
+        writer.write_all(text.as_bytes())?;
+        writer.finish()?.finish()
+    };
+    Ok(String::from_utf8_lossy(&encrypt().map_err(|error| error.to_string())?).into_owned())
+}
+
+/// Undoes [`encrypt_text`]. The error completes a sentence that starts with the file's name.
+pub fn decrypt_text(encrypted: &[u8], private_keys: &str) -> Result<Vec<u8>, String> {
+    let keys = identities(private_keys).map_err(|why| format!("is encrypted, but {VARIABLE} {why}"))?;
+    let decrypt = || {
+        let decryptor = Decryptor::new_buffered(ArmoredReader::new(encrypted))?;
+        let mut plain = Vec::new();
+        decryptor.decrypt(keys.iter().map(|key| key.as_ref() as &dyn Identity))?.read_to_end(&mut plain)?;
+        Ok(plain)
+    };
+    decrypt().map_err(|error| match error {
+        DecryptError::NoMatchingKeys => format!("was not encrypted to any of the keys in {VARIABLE}"),
+        _ => "is damaged or truncated, and cannot be decrypted".to_owned(),
+    })
 }
 
 /// Parses the private keys in a value of [`VARIABLE`]. The error completes a sentence that starts with the variable.

@@ -15,6 +15,9 @@ use super::certificate::{Facts, Serial};
 /// The key of the client CA's Secret that holds the [`ClientRecord`].
 pub const RECORD_KEY: &str = "clients.json";
 
+/// The key of the journal's ConfigMap that holds the rest of the stack's record, so that backup pods can mount it alone.
+pub const ACCESS_KEY: &str = "access.json";
+
 /// The format of the [`ClientRecord`].
 const FORMAT: u32 = 1;
 

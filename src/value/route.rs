@@ -12,6 +12,8 @@ pub enum Route {
     ThroughHere(Fallback),
     /// The snapshot is saved locally while the cluster is down, and copied to the bucket once the members are back.
     AfterOutage,
+    /// The snapshot is saved locally, because the stack only reads its bucket. It is encrypted as it would be there.
+    InsteadOfBucket,
     /// The snapshot is saved locally, and then this machine moves it to the bucket.
     Uploaded,
 }

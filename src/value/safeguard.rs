@@ -26,10 +26,12 @@ pub enum Safeguard {
     Backups,
     /// The NetworkPolicy keeps restricting the ports that nothing else protects.
     NetworkPolicy,
+    /// The members keep refusing revoked certificates.
+    Revocations,
 }
 
 impl Safeguard {
-    const ALL: [Safeguard; 7] = [
+    const ALL: [Safeguard; 8] = [
         Safeguard::Auth,
         Safeguard::AuthUsers,
         Safeguard::BackupEncryption,
@@ -37,6 +39,7 @@ impl Safeguard {
         Safeguard::BackupKeyCheck,
         Safeguard::Backups,
         Safeguard::NetworkPolicy,
+        Safeguard::Revocations,
     ];
 
     /// Returns the safeguard that a value of `--allow-delete` names, or `None` if the value names anything else.
@@ -54,6 +57,7 @@ impl Safeguard {
             Safeguard::BackupKeyCheck => "backup-key-check",
             Safeguard::Backups => "backups",
             Safeguard::NetworkPolicy => "network-policy",
+            Safeguard::Revocations => "revocations",
         };
         Named { kind: Kind::Safeguard, name: name.to_owned() }
     }
@@ -69,6 +73,7 @@ impl Safeguard {
             Safeguard::BackupKeyCheck => "relies on backups that no known private key can decrypt",
             Safeguard::Backups => "ends automatic backups",
             Safeguard::NetworkPolicy => "opens a port that only the NetworkPolicy protects",
+            Safeguard::Revocations => "may let removed clients back in",
         }
     }
 

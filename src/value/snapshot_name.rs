@@ -1,5 +1,6 @@
 //! The extensions that say how a snapshot is stored: `NAME.db[.zst][.age]`.
 
+use super::member::Id;
 use super::recipient::ENCRYPTED;
 
 const COMPRESSED: &str = ".zst";
@@ -37,4 +38,14 @@ pub fn plain(name: &str) -> &str {
 /// Returns the name of a snapshot without any of its extensions.
 pub fn stem(name: &str) -> &str {
     plain(name).trim_end_matches(".db")
+}
+
+/// Returns the namespace and the stack in a snapshot's file name.
+pub fn stack_of_snapshot(name: &str) -> Option<(&str, &str)> {
+    name.rsplitn(4, '-').nth(3)?.split_once('_')
+}
+
+/// Returns the ID of the cluster in a snapshot's file name or path.
+pub fn cluster_of_snapshot(name: &str) -> Option<Id> {
+    name.rsplit('-').nth(2)?.parse().ok()
 }

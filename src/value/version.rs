@@ -19,7 +19,7 @@ mod faults;
 const FLAGS: &str = include_str!("version/flags.txt");
 
 /// Increment this whenever the same inputs start to produce a different plan. That invalidates earlier approvals.
-pub(crate) const PLAN_SEMANTICS: u32 = 24;
+pub(crate) const PLAN_SEMANTICS: u32 = 25;
 
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

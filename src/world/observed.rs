@@ -13,6 +13,7 @@ use crate::value::{
     access::SecretVersion,
     backup_problem::BackupProblem,
     certificate::{Ca, Facts, Handshake, Side, Usage},
+    field::{self, Path},
     key_restore::{KeyChanges, NotCompared},
     kubernetes_cluster::KubernetesCluster,
     object::{Kind, Object, ObjectKey},
@@ -48,6 +49,7 @@ mod pvc;
 mod quota;
 mod served;
 mod snapshots;
+pub mod stack_record;
 mod stop_hook;
 pub mod template_record;
 mod volume_record;
@@ -146,6 +148,8 @@ pub struct Live {
     pub saved_snapshot: Fetched<()>,
     /// The stack's snapshots. Only listed if a restore may be needed.
     pub snapshots: Snapshots,
+    /// The records beside the backups. Only read for a restore.
+    pub records: Option<stack_record::Records>,
     /// The differences between the live keys and the keys to restore, if a comparison was requested.
     pub keys: Option<Result<KeyChanges, NotCompared>>,
     /// Events and log excerpts for each member that is not serving clients, by name.
@@ -288,16 +292,25 @@ impl SecretFacts {
         self.clients.as_ref()?.as_ref().ok()
     }
 
-    /// Whether this Secret holds the CA with this public key hash, as its current CA or as the next one.
-    pub fn holds_ca(&self, key_sha256: &str) -> bool {
-        let current = self.certificate.iter().flatten().map(|facts| &facts.key_sha256);
-        current.chain(self.next.iter().map(|next| &next.key_sha256)).any(|key| key == key_sha256)
+    /// Returns the public key hash of the CA in this Secret, followed during a rotation by that of its successor.
+    pub fn ca_keys(&self) -> impl Iterator<Item = &str> {
+        let current = self.certificate.iter().flatten().map(|facts| facts.key_sha256.as_str());
+        current.chain(self.next.iter().map(|next| next.key_sha256.as_str()))
     }
 
-    /// Returns `facts`, the certificate in the Secret `secret`, as a new entry for this CA's record. Returns `None`
-    /// unless it is a client certificate that this CA has signed and not recorded.
-    pub fn unrecorded_client(&self, secret: &str, facts: &Facts) -> Option<ClientCertificate> {
-        let certificate = ClientCertificate::issued(secret, facts)?;
+    /// Whether this Secret holds the CA with this public key hash, as its current CA or as the next one.
+    pub fn holds_ca(&self, key_sha256: &str) -> bool {
+        self.ca_keys().any(|key| key == key_sha256)
+    }
+
+    /// Returns `facts`, the certificate in `secret`, as a new entry for this CA's record. Returns `None` unless it is a
+    /// client certificate that this CA has signed and not recorded, and that no other program has written.
+    pub fn unrecorded_client(&self, secret: &Object, facts: &Facts) -> Option<ClientCertificate> {
+        let certificate = ClientCertificate::issued(&secret.key.name, facts)?;
+        let path = Path::of(&["data", "tls.crt"]);
+        if field::owners(&secret.body).iter().any(|owner| !owner.is_us() && owner.fields.contains(&path)) {
+            return None;
+        }
         let is_recorded =
             self.client_record().is_some_and(|record| record.find(&certificate.serial).is_some());
         (facts.usage == Usage::Client && self.holds_ca(&certificate.signed_by) && !is_recorded)

@@ -40,7 +40,7 @@ use journal::Past;
 
 /// The format version, `MAJOR.MINOR`. A new minor version adds keys, which older releases reject. A new major
 /// version is an incompatible format.
-pub const FORMAT_VERSION: &str = "1.13";
+pub const FORMAT_VERSION: &str = "1.14";
 
 /// The last minor version whose journal is in a format before 2.0.
 const LAST_WITH_EARLIER_JOURNAL: u32 = 11;

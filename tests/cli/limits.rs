@@ -258,7 +258,7 @@ const UNLIMITED: [&str; 16] = [
 ];
 
 /// Where they are safe. `input` itself is the place for them.
-const SAFE: [(&str, &str, &str); 9] = [
+const SAFE: [(&str, &str, &str); 10] = [
     ("src/backup/snapshot/encrypted.rs", "BufReader", "a snapshot, which is streamed"),
     ("src/backup/usage/sorter.rs", "BufReader", "its own temporary file, one key at a time"),
     ("src/cli/commands/image.rs", "fs::read(", "the running program"),
@@ -270,6 +270,7 @@ const SAFE: [(&str, &str, &str); 9] = [
         "the output of this same program, line by line",
     ),
     ("src/clients/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
+    ("src/value/recipient.rs", "read_to_end", "no longer than the encrypted text, which is in memory"),
     ("src/backup/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
     ("src/backup/bucket/download.rs", ".bytes().await", "after its size was checked"),
 ];

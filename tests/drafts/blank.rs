@@ -35,6 +35,7 @@ pub fn blank() -> Draft {
         guard: Default::default(),
         kept_accounts: None,
         adopted_accounts: None,
+        access_update: Default::default(),
         backups: None,
         keys: None,
         inventory: Default::default(),

@@ -220,7 +220,8 @@ impl State {
         let (name, url) = (self.names.member(0), self.names.peer_url(0));
         let id = id_of(&[&url, &uid]);
         let member = Listed { id, urls: vec![url], ordinal: Some(0), name, role: Role::Voter };
-        let log = Rc::new(Log { term: 1, index: 4, keys, members: vec![member], ..Log::default() });
+        let auth = self.backups.auth.get(&path).cloned().unwrap_or_default();
+        let log = Rc::new(Log { term: 1, index: 4, keys, members: vec![member], auth, ..Log::default() });
         let data = Data { id, cluster: id_of(&[&uid]), log };
         self.data_dirs.data.insert(data_dir.clone(), [(pvc.uid.clone(), data)].into());
         self.data_dirs.is_below.insert(data_dir.clone(), is_below_data_dir_prefix(&pod.body["spec"]));

@@ -103,6 +103,7 @@ mod physics;
 mod platform;
 mod problems;
 mod rebuilding;
+mod recovering;
 mod refusals;
 mod remade;
 mod resizer;

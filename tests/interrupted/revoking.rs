@@ -65,7 +65,7 @@ impl State {
         }
     }
 
-    fn stamps_of_pods(&self) -> Vec<Option<String>> {
+    pub fn stamps_of_pods(&self) -> Vec<Option<String>> {
         let stamp =
             |revision: &String| stamp_of(&self.revisions.iter().find(|(name, _)| name == revision)?.1);
         self.pods.values().map(|pod| stamp(&pod.revision)).collect()
@@ -190,7 +190,7 @@ fn certificates_of_an_earlier_release_are_recorded_before_a_destroy_deletes_them
     world.state.borrow_mut().rules.ends = false;
 
     let again = wanting(&world, 3, &format!("{REMAINING}{SECOND}"));
-    goal(3).reached_from(&again).unwrap();
+    removal(3).reached_from(&again).unwrap();
     again.read().enforces(&[current].into()).unwrap();
 }
 

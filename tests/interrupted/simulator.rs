@@ -262,6 +262,7 @@ pub struct State {
     pub revoked_at: Option<Timestamp>,
     /// The snapshots on this machine, by path, with their keys.
     pub snapshots: BTreeMap<String, Vec<u64>>,
+    pub backups: crate::recovering::Backups,
     pub calls: usize,
     pub log: Vec<String>,
     pub faults: BTreeMap<usize, Fault>,
@@ -329,6 +330,7 @@ impl Simulator {
             enabled_at: None,
             revoked_at: None,
             snapshots: BTreeMap::new(),
+            backups: Default::default(),
             calls: 0,
             log: Vec::new(),
             faults: BTreeMap::new(),

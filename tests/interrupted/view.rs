@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use etcdctl_stack::{
     desired::ORDINALS,
     plan::{
-        Intent, Plan, PlanInputs, adoptions, objects_to_dry_run, plan, to_compare, with_reconciled_journal,
+        Intent, Plan, PlanInputs, adoptions, backup_to_restore, objects_to_dry_run, plan, to_compare,
+        with_reconciled_journal,
     },
     value::source::SourceError,
     value::{
@@ -43,8 +44,9 @@ impl Simulator {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
         }
-        if self.desired.revocation_list.is_none() && self.read().has_recorded_clients() {
-            let desired = etcdctl_stack::plan::adjust_to_live(&self.desired, &self.live());
+        let has_clients = self.read().has_recorded_clients() || !self.read().backups.records.is_empty();
+        if self.desired.revocation_list.is_none() && has_clients {
+            let desired = etcdctl_stack::plan::adjust_to_live(&self.desired, &self.live_for(intent));
             if desired.revocation_list.is_some() {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
@@ -54,7 +56,7 @@ impl Simulator {
 
     /// What such a plan is made from.
     pub fn observed(&self, intent: &Intent) -> Observed {
-        let live = self.live();
+        let live = self.live_for(intent);
         let adopted: Vec<_> =
             adoptions(&self.desired, &live, intent).into_iter().map(|object| object.key).collect();
         let state = self.read();
@@ -85,6 +87,14 @@ impl Simulator {
         let asked = to_compare(&self.desired, &observed, intent);
         observed.live.keys = asked.map(|(asked, _)| Ok(state.history.compare(&asked)));
         observed
+    }
+
+    /// The live state, with the stack's records if this is a restore.
+    fn live_for(&self, intent: &Intent) -> Live {
+        let live = self.live();
+        let records =
+            backup_to_restore(&self.desired, &live, intent).map(|path| self.read().records_for(path));
+        Live { records, ..live }
     }
 
     fn live(&self) -> Live {

@@ -29,7 +29,7 @@ use etcdctl_stack::{
     world::{
         observed::{
             self, Conflict, DryRun, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, SecretFacts,
-            journal::Snapshot,
+            journal::Snapshot, stack_record::StackRecord,
         },
         rules::pvcs::disk_waits::PvcUser,
     },
@@ -563,6 +563,20 @@ impl World for Simulator {
 
     async fn mark_destroyed(&self) -> Result<(), Failure> {
         self.call("mark the backups as destroyed", |state| state.mark_snapshots_destroyed()).await
+    }
+
+    async fn store_record(&self, record: &StackRecord) -> Result<(), Failure> {
+        self.call("store the record", |state| state.store_record(record)).await
+    }
+
+    async fn restore_ca(
+        &self,
+        object: &Object,
+        uid: Option<&str>,
+        file: &str,
+        _: &str,
+    ) -> Result<(), Failure> {
+        self.call(&format!("restore {}", object.key), |state| state.restore_ca(object, uid, file)).await
     }
 
     /// No simulated member has run etcd 3.4.

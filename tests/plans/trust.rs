@@ -9,6 +9,8 @@ pub mod existing;
 pub mod lifetimes;
 pub mod modes;
 pub mod open_ports;
+mod recovery;
 mod revocation;
+mod revocation_consent;
 pub mod rotation;
 pub mod watches;

@@ -10,6 +10,7 @@ pub mod failing_bucket;
 pub mod late;
 pub mod months;
 pub mod moving_in;
+pub mod recovered_access;
 pub mod restoring;
 pub mod retained;
 pub mod retention;

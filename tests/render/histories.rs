@@ -40,7 +40,7 @@ fn past(finished_at: Option<Timestamp>) -> PastRun {
         unknown: Default::default(),
         audit: None,
         digest: "7f3a91c2".repeat(8),
-        who: "ann@laptop/12".into(),
+        who: format!("ann@laptop/{}", if finished_at.is_some() { 12 } else { 11 }),
         tool_version: "0.1.0".into(),
         started_at: Timestamp::constant(1_799_000_000, 0),
         finished_at,
@@ -72,7 +72,7 @@ fn history_lists_the_newest_run_first() {
   by ann@laptop/12, etcdctl-stack 0.1.0
 
 2027-01-03 18:13 UTC  ·  stopped  ·  2 of 16 steps  ·  plan 7f3a-91c2
-  by ann@laptop/12, etcdctl-stack 0.1.0
+  by ann@laptop/11, etcdctl-stack 0.1.0
 "#,
     );
     fits(&render::history(&history, NARROW), 40);
@@ -147,4 +147,15 @@ fn history_says_that_the_kubernetes_user_is_unknown_and_escapes_a_hostile_one() 
     let hostile = Audit { kubernetes_user: Some("a\u{1b}[2J\n  Git commit: 5a".into()), ..Audit::default() };
     let text = render::history(&audited(hostile), WIDE);
     assert!(!text.contains('\u{1b}') && !text.contains("\n  Git commit"), "{text}");
+}
+
+#[test]
+fn run_that_went_on_with_a_second_plan_is_one_finished_entry() {
+    let first_part = PastRun::from(RunRecord { summary: "requested: restore".into(), ..run() });
+    let last_part = RunRecord { finished_at: Some(NOW), summary: "2 access changes".into(), ..run() };
+    let journal =
+        Journal { run: Some(last_part), history: vec![first_part, past(None)], ..Journal::default() };
+    let runs = history("orders", "etcd-orders", &journal, None).runs;
+    let entries = Vec::from_iter(runs.iter().map(|run| (run.ended, run.summary.as_str())));
+    assert_eq!(entries, [(Ended::Finished, "requested: restore"), (Ended::Stopped, "")]);
 }

@@ -42,7 +42,7 @@ pub(super) enum Ask {
     Describe,
     List,
     Level,
-    /// Writes a snapshot's proof, or the user's choice of which data to continue with.
+    /// Writes a small file, such as a snapshot's proof or the stack's record.
     Write(String),
     /// Deletes an object. The image of an earlier release closes the connection instead.
     Delete,

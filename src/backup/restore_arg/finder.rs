@@ -58,6 +58,8 @@ pub struct Finder<'a> {
     pub notes: Vec<Warning>,
     /// The compressed local snapshot that was located, if the location is an unpacked copy of it.
     pub unpacked_from: Option<PathBuf>,
+    /// The snapshot that was asked for, if it was downloaded or converted.
+    pub copied_from: Option<String>,
 }
 
 /// Why the data was not found.
@@ -179,6 +181,7 @@ impl<'a> Finder<'a> {
             }
             _ => {
                 let copy = location.fetch(stack, self.require_snapshot_dir()?).await?;
+                self.copied_from = Some(location.to_string());
                 if location.needs_scratch_copy(stack) {
                     describe_in_bucket(&location, stack).await
                 } else {
@@ -309,6 +312,7 @@ impl<'a> Finder<'a> {
             return Ok(Location::Local(plain));
         }
         let kept = self.keep(plain).await?;
+        self.copied_from = Some(named.to_string());
         self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
         self.notes.push(WarningCode::SnapshotConverted.warning(format!(
             "`{named}` was converted to the snapshot `{}`, which will be kept",

@@ -12,7 +12,7 @@ use super::{Error, partial::parent_dir};
 use crate::value::{
     install::{Install, InstallMark},
     kubernetes_cluster::KubernetesCluster,
-    snapshot_name::stem,
+    snapshot_name::{cluster_of_snapshot, stem},
 };
 
 /// The contents of a mark's file. Some servers treat an empty object as a directory.
@@ -25,8 +25,7 @@ pub(crate) fn file_name(snapshot: &str, mark: &InstallMark) -> String {
 
 /// Returns the mark for a new snapshot with this name, or `None` if the install's ID is unknown.
 pub(crate) fn for_new_snapshot(snapshot: &str, install: &Install) -> Option<InstallMark> {
-    let cluster_id = snapshot.rsplit('-').nth(2)?;
-    install.mark(cluster_id.parse().ok()?)
+    install.mark(cluster_of_snapshot(snapshot)?)
 }
 
 /// Finds a snapshot's marks among the files of its location.

@@ -182,11 +182,6 @@ pub(super) fn file_name_prefix(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}-")
 }
 
-/// Returns the namespace and the stack in a snapshot's file name.
-pub(crate) fn stack_of_snapshot(name: &str) -> Option<(&str, &str)> {
-    name.rsplitn(4, '-').nth(3)?.split_once('_')
-}
-
 /// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name has another format or
 /// belongs to another stack.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<StoredSnapshot> {

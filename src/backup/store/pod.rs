@@ -84,6 +84,11 @@ pub async fn end() {
     allowed.0.delete_relay_pod(&mut *allowed.1.lock().await).await;
 }
 
+/// Whether this command may start a relay pod.
+pub fn is_allowed() -> bool {
+    ALLOWED.try_with(|_| ()).is_ok()
+}
+
 /// Whether this command has read the stack's store through a pod.
 pub(super) async fn has_used_relay() -> bool {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return false };

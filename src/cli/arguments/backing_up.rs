@@ -40,6 +40,12 @@ pub struct Drill {
     /// Accept a database file that lacks a snapshot's trailing checksum
     #[arg(long, requires = "snapshot")]
     pub skip_hash_check: bool,
+    /// Rehearse a recovery in this spare namespace, which only needs its own Secret for the bucket
+    ///
+    /// Reads nothing from the stack's namespace and writes nothing to the bucket. Also opens the stack's record, and
+    /// the CAs if backup.include_cas is set.
+    #[arg(long = "in", value_name = "NAMESPACE")]
+    pub spare_namespace: Option<String>,
     #[command(flatten)]
     pub local: SnapshotDirOption,
     #[command(flatten)]

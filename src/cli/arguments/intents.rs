@@ -126,7 +126,7 @@ pub struct Deletion {
     /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "PVC,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
-    /// Allow these Kubernetes objects, etcd users or etcd roles to be deleted permanently, or these safeguards to be given up
+    /// Allow these Kubernetes objects, etcd users or etcd roles to be deleted permanently, the certificates of these clients to be revoked, or these safeguards to be given up
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub allow_delete: Vec<Named>,
 }
@@ -187,6 +187,7 @@ impl Intents {
             delete: self.delete.iter().chain(self.deletions_that_allowances_request()).cloned().collect(),
             maintain: self.maintain,
             restore,
+            copied_from: None,
             prefix: self.prefix.clone(),
             overwrite: self.overwrite,
             planned_at: self.planned_at,

@@ -1,25 +1,25 @@
-//! The `backup` and `drill` commands, which save a snapshot and test that a snapshot can be restored.
+//! The `backup` command, and the parts that `drill` shares with it.
 
 use std::{collections::BTreeSet, time::Duration};
 
 use serde_json::json;
 
 use crate::{
-    backup::{BackupFailure, BackupSource, Stored, Taken, Work, snapshot, store::Location},
+    backup::{BackupFailure, BackupSource, Taken, Work},
     cli::{
         arguments::{
-            Backup, Drill, Global, SnapshotDirOption,
+            Backup, Global,
             snapshot_dir::{choose_snapshot_dir, snapshot_dir_origin},
         },
         exit::Exit,
-        files::{applied, snapshots},
+        files::applied,
         terminal::{output::Output, signal::Signals, transfers::with_progress},
     },
     desired::{Desired, desired},
     engine::{handle::Handle, observe::look, stack_file::StackFile},
     output::render,
     plan::adjust_to_live,
-    value::{command::Command, message::message, recipient::ENCRYPTED, route::Saver},
+    value::{recipient::ENCRYPTED, route::Saver},
     world::observed::{Members, Observed},
 };
 
@@ -72,81 +72,8 @@ fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
     }
 }
 
-/// Tests that an existing snapshot can be restored. Defaults to the newest snapshot.
-pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = applied::load(&arguments.file, global, output).await?;
-    snapshots::with_reader_pod(
-        &loaded,
-        global,
-        snapshots::Reads::Data,
-        run_drill(&loaded, arguments, global, output),
-    )
-    .await
-}
-
-async fn run_drill(
-    loaded: &StackFile,
-    arguments: &Drill,
-    global: &Global,
-    output: &Output,
-) -> Result<Exit, Exit> {
-    let mut finder =
-        snapshots::finder(&loaded.checked.stack, arguments.local.snapshot_dir.as_deref(), output);
-    finder.allows_bare = arguments.skip_hash_check;
-    let location = match &arguments.snapshot {
-        Some(data) => match snapshots::add_journal_facts(&mut finder, data, loaded, global).await {
-            Ok(()) => with_progress(finder.locate(data), output).await,
-            Err(error) => Err(error),
-        },
-        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.local, output).await?).await,
-    };
-    let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
-    finder.notes.iter().for_each(|note| output.note(&note.message));
-    let display_path = location.to_string();
-    // Verify a local file first, so that damage is reported even if the cluster is unreachable.
-    let local_sha256 = if let Location::Local(path) = &location
-        && !snapshot::is_encrypted(path)
-    {
-        Some(snapshot::sha256(path).map_err(|error| report_failure(&BackupFailure::Damaged(error), output))?)
-    } else {
-        None
-    };
-    let (cluster, desired, _) = observe_stack(loaded, global, output).await?;
-    let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
-    let Stored { revision, sha256, proven_at, .. } =
-        runner.run(async |work| work.drill(location, local_sha256).await).await?;
-    if let Some((file, proven_at)) = finder.unpacked_from.zip(proven_at) {
-        snapshot::record_proof(&file, &sha256, proven_at)
-            .map_err(|reason| report_failure(&BackupFailure::ProofNotWritten { file, reason }, output))?;
-    }
-    if arguments.how.json {
-        let value =
-            json!({ "path": display_path, "revision": revision, "sha256": sha256, "proven_at": proven_at });
-        return Ok(output.print_result(&format!("{value:#}\n")));
-    }
-    Ok(output.print_last_line(format!(
-        "{display_path} can be restored: all data up to revision {revision} was read"
-    )))
-}
-
-async fn newest_snapshot_path(
-    loaded: &StackFile,
-    given: &SnapshotDirOption,
-    output: &Output,
-) -> Result<String, Exit> {
-    let (all, place) =
-        snapshots::list_backups(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
-    all.snapshots.first().map(|snapshot| snapshot.path.display().to_string()).ok_or_else(|| {
-        let what = format!("there is no snapshot of this stack in `{place}`");
-        output.error(
-            what,
-            Some(message!("save one with {backup}, or name a file", backup = Command::tool("backup"))),
-        )
-    })
-}
-
 /// Connects to Kubernetes and returns the stack's desired and observed state.
-async fn observe_stack(
+pub(super) async fn observe_stack(
     loaded: &StackFile,
     global: &Global,
     output: &Output,
@@ -170,26 +97,27 @@ async fn observe_stack(
 }
 
 /// Runs backup operations with a progress display, and cleans up if a signal interrupts them.
-struct InterruptibleWork<'a> {
-    work: Work<'a>,
+pub(super) struct InterruptibleWork<'a> {
+    pub work: Work<'a>,
     signals: Signals,
     output: &'a Output,
 }
 
 impl<'a> InterruptibleWork<'a> {
-    fn new(
+    pub fn new(
         cluster: &Handle,
         desired: &'a Desired,
         step_timeout: Duration,
         global: &Global,
         output: &'a Output,
     ) -> Self {
-        let source = BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired };
+        let source =
+            BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired, credentials: None };
         let work = Work::new(source, global.connection.clock.clone(), step_timeout);
         InterruptibleWork { work, signals: Signals::listen(), output }
     }
 
-    async fn run<T>(
+    pub async fn run<T>(
         &mut self,
         operation: impl AsyncFnOnce(&mut Work<'a>) -> Result<T, BackupFailure>,
     ) -> Result<T, Exit> {
@@ -205,6 +133,6 @@ impl<'a> InterruptibleWork<'a> {
     }
 }
 
-fn report_failure(failure: &BackupFailure, output: &Output) -> Exit {
+pub(super) fn report_failure(failure: &BackupFailure, output: &Output) -> Exit {
     output.error(failure.message(), failure.help())
 }

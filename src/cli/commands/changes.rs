@@ -115,7 +115,8 @@ pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Clien
     let cluster = global.cluster_for(loaded).await.map_err(|error| error.message())?;
     let desired = &desired(&loaded.checked.stack);
     let observed = glance(&cluster.reader(), desired).await.map_err(|error| error.message())?;
-    let source = BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired };
+    let source =
+        BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired, credentials: None };
     let (_, member) = source.connect_to_follower(&observed).await.map_err(|error| match error {
         backup::Error::Nobody(why) => message!("no member is healthy: {why}", why),
         other => other.to_string().into(),

@@ -20,7 +20,7 @@ use crate::{
         in_pod,
         log::retention::Retention,
         read_certificate,
-        snapshot::{Confirmed, Place, stack_of_snapshot},
+        snapshot::{Confirmed, Place},
         store::Store,
     },
     cli::{
@@ -38,7 +38,7 @@ use crate::{
         command::Target,
         message::{Message, message},
         retention::Policy,
-        snapshot_name::Encoding,
+        snapshot_name::{Encoding, stack_of_snapshot},
         transfer::DAMAGED,
     },
 };
@@ -134,9 +134,12 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
         }
         Scheduled::Forward { to, storing } => {
             let (namespace, stack) = stack_of_snapshot(to.name()).unwrap_or_default();
-            in_pod::forward(to, storing.encoding(), &install::from_environment(namespace, stack))
-                .await
-                .map_err(failed)?
+            let install = install::from_environment(namespace, stack);
+            in_pod::forward(to, storing.encoding(), &install).await.map_err(failed)?;
+            let store = Store::for_cron_job(namespace, stack, to.parent(), storing.encoding());
+            if let Err(failure) = in_pod::store_record(&store, &install).await {
+                output.say(failure.message());
+            }
         }
         Scheduled::Save { of, no_quorum } => {
             let credentials = load_credentials(of, output)?;
@@ -172,11 +175,20 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let stored = stored.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
+            let recorded = in_pod::store_record(&store, &install).await;
+            // A run that waits for this snapshot must go on. A Job has to fail, because `status` trusts its success.
+            let finish = |stored| match recorded {
+                Err(failure) if !of.report => Err(failed(failure)),
+                recorded => {
+                    recorded.unwrap_or_else(|failure| output.say(failure.message()));
+                    Ok(Reported { stored: Some(stored), ..Reported::default() })
+                }
+            };
             // The change log may be the original's, so a copy must not record a verdict on it either.
             if let Some(service_ip) = unconfirmed_ip {
                 say(&format!("No old backups were deleted, because {}", describe_unadopted(service_ip)));
                 reporting::report_to_status(&BackupProblem::Unadopted { service_ip }, output);
-                return Ok(Reported { stored: Some(stored), ..Reported::default() });
+                return finish(stored);
             }
             if continuous.is_some() {
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
@@ -191,7 +203,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
                     reporting::report_to_status(&BackupProblem::NotPruned(why.text()), output);
                 }
             }
-            return Ok(Reported { stored: Some(stored), ..Reported::default() });
+            return finish(stored);
         }
     }
     Ok(Reported::default())

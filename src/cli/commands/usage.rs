@@ -41,7 +41,8 @@ pub async fn usage(arguments: &Arguments, global: &Global, output: &Output) -> R
     let desired = &desired(&loaded.checked.stack);
     let observed =
         glance(&cluster.reader(), desired).await.map_err(|error| output.report_cluster_error(&error))?;
-    let source = BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired };
+    let source =
+        BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired, credentials: None };
     let dir = snapshot_dir::choose_snapshot_dir(None).unwrap_or_else(std::env::temp_dir);
     let measure = source.measure_usage(&observed, &dir, scope(arguments, global), output.now());
     let mut signals = Signals::listen();

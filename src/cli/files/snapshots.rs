@@ -93,6 +93,7 @@ pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output
         listed: None,
         notes: Vec::new(),
         unpacked_from: None,
+        copied_from: None,
     }
 }
 
@@ -123,7 +124,8 @@ pub async fn resolve_restore(
         add_journal_facts(&mut finder, data, loaded, global).await?;
     }
     let found = with_progress(finder.resolve(restore_arg, intents.prefix.as_ref()), output).await?;
-    Ok(Resolved { intent: intents.intent(Some(found)), warnings: finder.notes, listed: finder.listed })
+    let intent = Intent { copied_from: finder.copied_from, ..intents.intent(Some(found)) };
+    Ok(Resolved { intent, warnings: finder.notes, listed: finder.listed })
 }
 
 /// Tells the finder what it needs to know from the journal in order to locate `data`.

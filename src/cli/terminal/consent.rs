@@ -102,8 +102,8 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     let missing = allowances.missing(plan);
     let pvcs = missing.deleted_pvcs();
     let data = (!pvcs.is_empty()).then(|| format!("the data of {}", pvcs.join(", ")));
-    let objects = missing.deleted_objects();
-    let objects = (!objects.is_empty()).then(|| join_names(&objects));
+    let objects = missing.describe_deleted_objects();
+    let objects = (!objects.is_empty()).then(|| objects.join(", "));
     let deletions: Vec<String> = data.into_iter().chain(objects).collect();
     let (question, expected_answer) = if let Some(end) = plan.resolved_intent.end {
         (destroy_or_release_prompt(end, &deletions, &plan.stack), plan.stack.as_str())
@@ -206,7 +206,7 @@ pub fn prompt_for_several_plans(plans: &[&Plan]) -> Message {
     };
     let costs = [
         ("They permanently delete the data of", all.deleted_pvcs().join(", ")),
-        ("They permanently delete", join_names(&all.deleted_objects())),
+        ("They permanently delete", all.describe_deleted_objects().join(", ")),
         ("The autoscaler may delete the data of", all.pvcs_at_risk().join(", ")),
         ("They restart", restarted.join(", ")),
         ("Clients of these stacks may see older data:", stacks_where(|grants| grants.rolls_back())),

@@ -72,6 +72,11 @@ impl Client {
 
     /// Whether any key has this prefix.
     pub(crate) async fn has_keys(&self, prefix: &Key) -> Result<bool, Error> {
+        Ok(self.count_keys(prefix).await? > 0)
+    }
+
+    /// Counts the keys with this prefix.
+    pub(crate) async fn count_keys(&self, prefix: &Key) -> Result<i64, Error> {
         let (key, range_end) = prefix.prefix_range();
         let message = proto::RangeRequest { key, range_end, limit: 1, ..Default::default() };
         let call = async |channel, request| {
@@ -80,7 +85,7 @@ impl Client {
                 .range(request)
                 .await
         };
-        Ok(self.send_unary(READ_DEADLINE, message, call).await?.count > 0)
+        Ok(self.send_unary(READ_DEADLINE, message, call).await?.count)
     }
 
     /// Sends the cheapest possible linearizable read. Revision 0 means the current revision.

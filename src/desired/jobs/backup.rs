@@ -19,6 +19,7 @@ use super::{
     drill::{RestoredCluster, restored_cluster},
     install,
     receive::{self, key},
+    record,
     schedule::{self, CLIENT_TLS, endpoints},
     tool,
 };
@@ -127,6 +128,7 @@ pub fn snapshot_upload_pod(stack: &Stack, names: &Names, name: &str, bytes: u64)
     store["name"] = json!("store");
     tool::add_bucket_access(&mut pod.body, &mut store, backup, &pods);
     install::add_variables(&mut store, stack, names);
+    record::mount(&mut pod.body, &mut store, names);
     pod.body["spec"]["containers"] = json!([store]);
     Some(disk::with_disk(pod, bytes))
 }
@@ -238,6 +240,7 @@ impl BackupContainers {
         );
         tool::add_bucket_access(pod, &mut store, backup, pods);
         install::add_variables(&mut store, stack, names);
+        record::mount(pod, &mut store, names);
         pod["spec"]["containers"] = json!([store]);
     }
 }

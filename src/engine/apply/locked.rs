@@ -19,6 +19,7 @@ use crate::{
         backup_choice::steps_until_restored_data_is_served,
         backup_test::{self, Verdict},
         helm,
+        revocation::describe_unenforced,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
     value::message::{Message, message},
@@ -173,6 +174,7 @@ impl<'a> Locked<'a> {
         .await;
         self.warn_of_stray_snapshots(events).await;
         self.warn_to_restart_clients(planned, &report, events);
+        Box::pin(self.warn_of_unenforced_revocation(planned, &report, events)).await;
         report
     }
 
@@ -188,6 +190,9 @@ impl<'a> Locked<'a> {
             self.world
                 .set_snapshot_route(destination.route(&planned.plan, &planned.desired, &planned.observed))
                 .await;
+        }
+        if planned.plan.access_update.read_only_store.is_some() {
+            self.world.only_read_bucket().await;
         }
         let reader = self.handle.reader();
         let replan = async |desired: &Desired| {
@@ -339,6 +344,23 @@ impl<'a> Locked<'a> {
         }
     }
 
+    /// Warns if the run has stopped before every member enforces the revocation list.
+    async fn warn_of_unenforced_revocation(
+        &self,
+        planned: &Planned,
+        report: &Report,
+        events: &mut dyn FnMut(Event),
+    ) {
+        if planned.desired.revocation_list.is_none() || !matches!(report.outcome, Outcome::Stopped { .. }) {
+            return;
+        }
+        let left = self.handle.preview(self.approved.file, &Intent::default(), &Caller::default()).await;
+        if let Some(text) = left.ok().and_then(|left| describe_unenforced(&left.desired, &left.observed.live))
+        {
+            events(Event::Warning { code: "apply::revocation_not_in_force".to_owned(), text: text.into() });
+        }
+    }
+
     /// Releases the lock.
     pub async fn unlock(self) {
         self.world.unlock().await;
@@ -396,7 +418,7 @@ impl<'a> Locked<'a> {
         let left = left.map_err(|reason| FailedCheck { reason: reason.into(), details: Vec::new() })?;
         if left.is_empty() && left.failed_reads.is_empty() {
             if !plan.complete {
-                finished(&self.world, left.kept_accounts.clone())
+                finished(&self.world, &left)
                     .await
                     .map_err(|failure| FailedCheck { reason: failure.message(), details: Vec::new() })?;
             }

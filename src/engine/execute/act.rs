@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     desired::{CLUSTER_ID, STACK_LABEL, bootstrap_data_dir, expiry, install, set_data_dir},
-    plan::{Action, Expects, Placeholder},
+    plan::{Action, Expects, IssueReason, Placeholder},
     value::{
         certificate::{Usage, Writes},
         object::{Kind, Object, ObjectKey},
@@ -29,6 +29,14 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn perform_action(&mut self, action: &Action) -> Result<(), Halt> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
+            Action::Issue { object, reason: IssueReason::Stored { file, key_sha256 }, expects, .. } => {
+                self.retry_transient_failures(SOON, async |run| {
+                    let live = run.read_expected_object(object, expects).await?;
+                    let uid = live.as_ref().and_then(Object::uid);
+                    Ok(run.world.restore_ca(object, uid, file, key_sha256).await)
+                })
+                .await
+            }
             Action::Issue { object, request, ca, writes, reason: _, expects, take } => {
                 if request.usage == Usage::Client && *writes != Writes::First {
                     self.record_certificate_in(&object.key).await?;
@@ -40,7 +48,9 @@ impl<W: World> Run<'_, W> {
                 })
                 .await
             }
-            Action::RevokeCertificates { certificates } => self.record_certificates(certificates).await,
+            Action::RecordCertificates { certificates } | Action::RevokeCertificates { certificates } => {
+                self.record_certificates(certificates).await
+            }
             Action::Apply { object, expects, placeholders, take } => {
                 self.apply(object, expects, placeholders, take).await
             }

@@ -255,6 +255,8 @@ impl World for Fake {
         fn annotate(&ObjectKey, &str, &BTreeMap<String, String>) -> ();
         fn patch_metadata(&ObjectKey, &str, &Value) -> ();
         fn record_certificates(&[crate::value::revocation::ClientCertificate]) -> ();
+        fn store_record(&crate::world::observed::stack_record::StackRecord) -> ();
+        fn restore_ca(&Object, Option<&str>, &str, &str) -> ();
         fn bind(&Binding, Binds) -> ();
         fn issue(&Object, &Request, Option<&ObjectKey>, Option<&str>, Writes, &[Conflict]) -> ();
         fn free_bytes(usize) -> u64;

@@ -21,7 +21,7 @@ use crate::{
         revocation::ClientCertificate,
         source::{Fence, Position, Question},
     },
-    world::observed::{Conflict, Journal, journal::Snapshot},
+    world::observed::{Conflict, Journal, journal::Snapshot, stack_record::StackRecord},
 };
 
 /// A `World` wrapper that checks the lock before each write. Reads are forwarded through `Deref`.
@@ -109,6 +109,8 @@ impl<'a, W: World> Held<'a, W> {
         fn read_back(file: &SnapshotFile) -> ();
         fn record_choice(via: usize, source: Option<String>) -> ();
         fn mark_destroyed() -> ();
+        fn store_record(record: &StackRecord) -> ();
+        fn restore_ca(object: &Object, uid: Option<&str>, file: &str, key_sha256: &str) -> ();
         fn read_volume(pod: &Object, cluster: Id, above: i64) -> OnVolume;
         fn list_data_dirs() -> Vec<String>;
         fn try_source(cluster_id: Id, pod: &Object) -> Object;

@@ -42,7 +42,7 @@ use crate::{
     world::{
         observed::{
             self, Conflict, DryRun, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
-            journal::Snapshot,
+            journal::Snapshot, stack_record::StackRecord,
         },
         rules::pvcs::disk_waits::PvcUser,
     },
@@ -53,6 +53,7 @@ mod journal;
 mod keys;
 mod lock;
 mod members;
+mod record;
 mod secrets;
 mod snapshots;
 mod source;
@@ -449,6 +450,20 @@ impl World for LiveWorld {
 
     async fn list_data_dirs(&self) -> Result<Vec<String>, Failure> {
         Box::pin(self.list_first_volume()).await
+    }
+
+    async fn store_record(&self, record: &StackRecord) -> Result<(), Failure> {
+        Box::pin(self.store_record_and_cas(record)).await
+    }
+
+    async fn restore_ca(
+        &self,
+        object: &Object,
+        uid: Option<&str>,
+        file: &str,
+        key_sha256: &str,
+    ) -> Result<(), Failure> {
+        Box::pin(self.write_stored_ca(object, uid, file, key_sha256)).await
     }
 
     async fn mark_destroyed(&self) -> Result<(), Failure> {

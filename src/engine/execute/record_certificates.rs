@@ -16,8 +16,9 @@ impl<W: World> Run<'_, W> {
         let Some(Ok(facts)) = self.read_secret_facts(key).await?.and_then(|secret| secret.certificate) else {
             return Ok(());
         };
+        let Some(secret) = self.read_live_object(key).await? else { return Ok(()) };
         let ca = self.read_secret_facts(&self.names.client_ca()).await?;
-        match ca.and_then(|ca| ca.unrecorded_client(&key.name, &facts)) {
+        match ca.and_then(|ca| ca.unrecorded_client(&secret, &facts)) {
             Some(certificate) => self.record_certificates(&[certificate]).await,
             None => Ok(()),
         }

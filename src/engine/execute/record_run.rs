@@ -7,9 +7,10 @@
 //! but inherits the snapshot and the approved actions of all five steps. A run with another digest inherits neither
 //! the snapshot nor the approval.
 
-use std::collections::BTreeSet;
-
-use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
+use super::{
+    Failure, Halt, Options, Run, World, record_served::RecordUpdate, store_record::merge_access,
+    until::SECOND,
+};
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR},
     plan::{
@@ -24,8 +25,7 @@ use crate::{
         Conflict,
         audit::{Audit, ChangedNames},
         journal::{
-            self, Account, Ending, Journal, RecordedMember, StepCount, UnknownFields,
-            earlier::TEMPLATE_ANNOTATION,
+            self, Ending, Journal, RecordedMember, StepCount, UnknownFields, earlier::TEMPLATE_ANNOTATION,
         },
     },
 };
@@ -98,10 +98,7 @@ impl<W: World> Run<'_, W> {
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
-        self.journal.accounts.kept.clone_from(&plan.kept_accounts);
-        if let Some(adopted) = &plan.adopted_accounts {
-            self.journal.auth.clone_from(adopted);
-        }
+        merge_access(&mut self.journal, plan);
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         if let Some(record) = &self.template_change.record_at_start {
@@ -251,6 +248,7 @@ impl<W: World> Run<'_, W> {
 
     /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
     async fn write_journal_without_annotations(&mut self) -> Result<(), Halt> {
+        self.journal.update_access(self.world.now());
         // `poll_until_done` gives up when the run is aborted, but completed work must still be recorded.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
@@ -293,13 +291,14 @@ pub async fn update_journal<W: World>(world: &W, change: impl FnOnce(&mut Journa
 }
 
 /// Marks the journal's current run as finished. Used when the run's plan was not `complete`, but the next plan turns
-/// out to be empty. `kept_accounts` comes from that empty plan.
+/// out to be empty. The journal takes the accounts from that `empty` plan.
 ///
 /// Fails without writing if the lock has been lost, because the current run may then belong to someone else.
-pub async fn finished<W: World>(world: &W, kept_accounts: Option<BTreeSet<Account>>) -> Result<(), Failure> {
+pub async fn finished<W: World>(world: &W, empty: &Plan) -> Result<(), Failure> {
     world.hold_lock().await?;
     let mut journal = world.journal().await?;
-    journal.accounts.kept = kept_accounts;
+    merge_access(&mut journal, empty);
+    journal.update_access(world.now());
     if let Some(run) = &mut journal.run {
         run.finished_at.get_or_insert(world.now());
     }
@@ -362,9 +361,11 @@ mod tests {
 
     use super::*;
     use crate::{
+        desired::{desired, parse_applied_stack},
         engine::execute::fake::Fake,
+        plan::{PlanInputs, plan},
         value::member::{Id, Role},
-        world::observed::{ResolvedIntent, journal::Snapshot},
+        world::observed::{Members, Observed, ResolvedIntent, journal::Snapshot},
     };
 
     fn run(digest: &str, seconds: i64) -> journal::RunRecord {
@@ -482,14 +483,22 @@ mod tests {
         let fake = Fake::of(1);
         let before = fake.state().journal.clone();
         assert!(before.unfinished().is_some());
+        let desired = desired(&parse_applied_stack("[stack]\nname = 'a'\nnamespace = 'b'").unwrap());
+        let observed = Observed {
+            live: Default::default(),
+            dry_runs: Default::default(),
+            members: Members::NotRunning,
+            handshakes: Default::default(),
+        };
+        let empty = plan(PlanInputs::new(&desired, &observed, &Default::default(), Timestamp::UNIX_EPOCH));
 
         fake.state().is_lock_lost = true;
-        let result = finished(&fake, None).now_or_never().unwrap();
+        let result = finished(&fake, &empty).now_or_never().unwrap();
         assert_matches!(result, Err(Failure::LockLost(_)));
         assert_eq!(fake.state().journal, before);
 
         fake.state().is_lock_lost = false;
-        assert_eq!(finished(&fake, None).now_or_never(), Some(Ok(())));
+        assert_eq!(finished(&fake, &empty).now_or_never(), Some(Ok(())));
         assert!(fake.state().journal.unfinished().is_none());
     }
 

@@ -30,7 +30,7 @@ use crate::{
     world::{
         observed::{
             Conflict, DryRun, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
-            journal::Snapshot,
+            journal::Snapshot, stack_record::StackRecord,
         },
         rules::pvcs::disk_waits::PvcUser,
     },
@@ -247,6 +247,19 @@ pub trait World {
     /// Reads a whole snapshot on the machine or in the pod where a restore would read it. An implementation can skip
     /// this if its snapshots cannot change after they are verified.
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure>;
+    /// Stores the stack's record beside the backups, after the CAs that it names.
+    async fn store_record(&self, record: &StackRecord) -> Result<(), Failure>;
+
+    /// Decrypts the CA with this public key hash from `file`, and writes it to its Secret unless that has a certificate.
+    /// `uid` is `None` if the Secret must not exist yet.
+    async fn restore_ca(
+        &self,
+        object: &Object,
+        uid: Option<&str>,
+        file: &str,
+        key_sha256: &str,
+    ) -> Result<(), Failure>;
+
     /// Records, next to the backups if there are any, that the user has chosen this voter's data. `source` is the
     /// origin of that data, if known.
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure>;

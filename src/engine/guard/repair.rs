@@ -122,7 +122,7 @@ async fn execute_repair<W: World>(
         plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard;
     let outcome = if has_nothing_to_resume {
         // The unfinished run has no work left: its remaining changes are already in place or no longer needed.
-        finished(world, plan.kept_accounts.clone()).await?;
+        finished(world, plan).await?;
         Outcome::Completed
     } else {
         execute(plan, names, world, &options, stop, events).await.outcome

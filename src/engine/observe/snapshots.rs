@@ -5,14 +5,18 @@ use std::path::Path;
 use crate::{
     backup::{
         keys::{self, Purpose, Sources},
-        store::{self, search},
+        record,
+        store::{self, Location, Store, search},
     },
-    plan::Intent,
+    clients::kubernetes::Reader,
+    desired::Desired,
+    plan::{Intent, recovery},
     stack::Stack,
     value::key_restore::{KeyChanges, KeyRestore, NotCompared},
     world::observed::{
         Effort, Fetched, Live, Lookup, Snapshots,
         journal::{Ending, RunRecord},
+        stack_record::Records,
     },
 };
 
@@ -36,6 +40,36 @@ impl Backups<'_> {
             None => Box::pin(search::in_bucket(stack, effort)).await,
         };
         Box::pin(search::with_local_snapshots(in_bucket, stack, self.snapshot_dir)).await
+    }
+
+    /// Reads the records beside the snapshot that is to be restored. For a lost stack, also reads those in the stack's
+    /// own stores. Returns `None` if a command that restores nothing has no way to read the bucket.
+    pub(super) async fn read_records(
+        &self,
+        reader: &Reader,
+        desired: &Desired,
+        live: &Live,
+        intent: &Intent,
+    ) -> Option<Records> {
+        let stack = &desired.stack;
+        let snapshot = recovery::backup_to_restore(desired, live, intent)?;
+        let is_lost = recovery::is_lost(desired, live);
+        let original = intent.copied_from.as_deref().unwrap_or(snapshot);
+        let mut stores = Vec::new();
+        if !record::is_of_another_stack(original, stack) {
+            stores.extend(Location::named(original).map(|location| record::store_of(&location, stack)));
+        }
+        if is_lost {
+            stores.extend(self.snapshot_dir.map(|dir| Store::in_dir(stack, dir.to_owned())));
+            stores.extend(Store::in_bucket(stack).filter(|_| live.backup_pvc != Fetched::Absent));
+        }
+        if intent.restore.is_none() && !store::pod::is_allowed() && !stores.iter().all(Store::has_credentials)
+        {
+            return None;
+        }
+        let records = record::read(stores, snapshot, &record::private_keys(reader, stack).await).await;
+        let shares_store = is_lost && record::is_shared_store(original, stack).await;
+        Some(Records { shares_store, ..records })
     }
 }
 

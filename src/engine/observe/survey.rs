@@ -307,6 +307,9 @@ impl<'a> Survey<'a> {
                 let effort = if read == Read::Snapshots { Effort::Quick } else { Effort::Thorough };
                 store!(snapshots, backups.list(live, stack, effort).await)
             }
+            Read::Records => {
+                store!(records, Box::pin(backups.read_records(reader, desired, live, intent)).await)
+            }
             Read::Source => {
                 let journal = names.journal();
                 let target = reader.target().await?;

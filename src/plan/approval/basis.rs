@@ -194,6 +194,7 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CLUSTER_ID, WAL_DIR, install},
-    plan::{Action, ChangeSource, Draft, FieldChange, Foreign, Step},
+    plan::{Action, ChangeSource, Draft, FieldChange, Foreign, IssueReason, Step},
     value::{
         canonical::sha256,
         certificate::Writes,
@@ -167,10 +167,11 @@ fn action_hash(action: &Action) -> String {
             fields.remove(*field);
         }
     }
-    // The snapshot may have a different path on another machine.
+    // The snapshot and the CAs may have different paths on another machine.
     for pointer in ["/snapshot", "/keys/origin/snapshot"] {
         value.pointer_mut(pointer).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
+    value.pointer_mut("/reason/stored").and_then(Value::as_object_mut).map(|stored| stored.remove("file"));
     // The revision bump depends on which backups this machine can read, so hash a fixed value instead.
     if let Some(Value::Array(arguments)) = value.pointer_mut("/pod/body/spec/containers/0/args") {
         let bump_flags = arguments
@@ -206,6 +207,8 @@ fn action_hash(action: &Action) -> String {
 /// Returns the fields of `action` that may differ between the approved plan and a resumed plan.
 fn unhashed_fields(action: &Action) -> &'static [&'static str] {
     match action {
+        // The approval covers which CA is restored.
+        Action::Issue { reason: IssueReason::Stored { .. }, .. } => &["expects", "take"],
         // `writes` depends on whether the Secret holds a certificate, which can change during the run.
         Action::Issue { writes: Writes::First | Writes::Another, .. } => {
             &["expects", "reason", "take", "writes"]
@@ -256,6 +259,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::StopRequiringExpect { .. }
         | Action::RecordVersion { .. }

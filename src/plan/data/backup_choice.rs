@@ -250,6 +250,7 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }

@@ -29,12 +29,14 @@ use crate::{
 /// the last test failed.
 ///
 /// The last run's `[backup]` is ignored if that run was interrupted or was a `destroy` or `release`. Any `[backup]`
-/// then counts as changed. A plan that destroys or releases the stack never tests the backup.
+/// then counts as changed. A plan that destroys or releases the stack never tests the backup, and neither does
+/// a stack that only reads its bucket.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Draft) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.resolved_intent.end.is_none());
     let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);
     plan.resolved_intent.end.is_none()
+        && plan.access_update.read_only_store.is_none()
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test().is_some())
 }
 

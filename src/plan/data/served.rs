@@ -304,6 +304,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }

@@ -151,6 +151,7 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }

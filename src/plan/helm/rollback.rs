@@ -36,8 +36,8 @@ pub fn last_upgrade(journal: &Journal, run: &RunRecord) -> Option<HelmUpgrade> {
     Some(HelmUpgrade { revision, at: run.started_at, earlier_settings: hash_of_settings(&last.stack)? })
 }
 
-/// If the plan is a rollback of the last upgrade, it needs no consent to give up safeguards, or to delete the Secrets
-/// of the clients that the upgrade has added.
+/// If the plan is a rollback of the last upgrade, it needs no consent to give up safeguards, or to revoke and delete
+/// the clients that the upgrade has added.
 pub(crate) fn exempt(plan: &mut Draft, file: PlannedFile<'_>, live: &Live, now: Timestamp) {
     let Some(upgrade) = undone_upgrade(file, live, now) else { return };
     for step in &mut plan.steps {
@@ -64,8 +64,12 @@ fn undone_upgrade<'a>(file: PlannedFile<'_>, live: &'a Live, now: Timestamp) -> 
     is_undone.then_some(upgrade)
 }
 
-/// Returns true if `named` is a Secret that was created since the upgrade began.
+/// Returns true if `named` is a Secret that was created since the upgrade began, or a client. The settings from before
+/// the upgrade only lack the clients that it has added.
 fn is_added_client(named: &Named, upgrade: &HelmUpgrade, live: &Live) -> bool {
+    if named.kind == Kind::Client {
+        return true;
+    }
     let found = live.objects.iter().find(|(key, _)| key.kind == Kind::Secret && named.is(key));
     // Kubernetes records the creation in whole seconds.
     let created = found.and_then(|(_, secret)| secret.found()).and_then(Object::created);

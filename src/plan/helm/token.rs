@@ -55,7 +55,7 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
         };
         kinds.push(kind);
         let safeguard = if let Grant::GiveUp(safeguard) = grant { Some(safeguard) } else { None };
-        let identity = json!([grant.flag().to_string(), identify(&binding, stack, live)]);
+        let identity = json!([grant.flag().to_string(), identify(&binding, stack, plan, live)]);
         groups.entry((kind, safeguard)).or_default().insert(identity.to_string());
     }
     kinds.dedup();
@@ -65,13 +65,17 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
 }
 
 /// Returns the live state that a token is bound to.
-fn identify(binding: &Binding<'_>, stack: &Stack, live: &Live) -> Value {
+fn identify(binding: &Binding<'_>, stack: &Stack, plan: &Draft, live: &Live) -> Value {
     match *binding {
         Binding::Pvc(name) => json!(live.pvc(name).map(|pvc| &pvc.uid)),
         Binding::Pod(name) => json!(live.pod(name).map(|pod| &pod.uid)),
         Binding::Object(named) => {
             let objects = live.objects.iter().filter(|(key, _)| Named::from(*key) == *named);
             objects.filter_map(|(_, object)| object.found()?.uid()).collect()
+        }
+        Binding::Client(name) => {
+            let own = plan.revoked_certificates().filter(|certificate| certificate.client() == name);
+            own.map(|certificate| certificate.serial.to_string()).collect()
         }
         Binding::Settings => json!(safeguarded_object_versions(live)),
         Binding::SettingsAndPods => {

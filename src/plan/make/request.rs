@@ -233,6 +233,9 @@ impl Parts<'_> {
             failed_reads,
             ..empty(desired, observed, roster, context.now)
         };
+        if let Some(undecided) = access.undecided {
+            plan.access_update.undecided_accounts = undecided;
+        }
         backup_pvc::check(&mut plan, desired, &observed.live);
         revocation::findings::add_to_plan(&mut plan, desired, &observed.live, context.now);
         bindings::add(&mut plan, desired, &observed.live);

@@ -242,3 +242,12 @@ pub fn matches_storage(pvc: &Pvc, storage: &Storage, live: &Live) -> Option<bool
     defaults.peek()?;
     Some(defaults.any(|default| default.name == class))
 }
+
+/// Whether a Secret is known not to exist, or to have no keys.
+pub fn is_missing_or_empty(key: &ObjectKey, live: &Live) -> bool {
+    match live.objects.get(key) {
+        Some(Lookup::Found(_)) => live.secrets.get(key).is_none_or(|facts| facts.keys.is_empty()),
+        Some(Lookup::Absent) | None => true,
+        Some(Lookup::Failed(_)) => false,
+    }
+}

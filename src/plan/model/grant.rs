@@ -7,7 +7,10 @@ use std::fmt::{self, Display};
 
 use crate::{
     plan::{Cost, Draft},
-    value::{object::Named, safeguard::Safeguard},
+    value::{
+        object::{Kind, Named},
+        safeguard::Safeguard,
+    },
 };
 
 /// One effect that needs consent. Each grant has a flag, a sentence and a binding.
@@ -17,7 +20,7 @@ pub enum Grant {
     DataLoss(String),
     /// The data of this PVC is lost if an autoscaler removes its node.
     DataAtRisk(String),
-    /// This object is deleted, and cannot be created again as it is.
+    /// This object is deleted, and cannot be created again as it is. For a `Client`, its certificates are revoked.
     Delete(Named),
     /// This safeguard is given up.
     GiveUp(Safeguard),
@@ -51,6 +54,8 @@ pub(crate) enum Binding<'a> {
     Pod(&'a str),
     /// The UID of this object.
     Object(&'a Named),
+    /// The serial numbers of this client's certificates that the plan revokes.
+    Client(&'a str),
     /// The UID and generation of each CronJob and NetworkPolicy.
     Settings,
     /// Like `Settings`, and the UID of each pod.
@@ -78,6 +83,9 @@ impl Grant {
             Grant::DataAtRisk(pvc) => format!(
                 "the autoscaler may delete the data of PVC `{pvc}` when it removes the PVC's node for being empty"
             ),
+            Grant::Delete(Named { kind: Kind::Client, name }) => {
+                format!("the plan permanently revokes the certificates of `{name}`")
+            }
             Grant::Delete(object) => format!("the plan permanently deletes `{object}`"),
             Grant::GiveUp(safeguard) => format!("the plan {}", safeguard.effect()),
             Grant::Downtime(member) => match plan.pause() {
@@ -93,9 +101,12 @@ impl Grant {
     pub(crate) fn binding(&self) -> Option<Binding<'_>> {
         Some(match self {
             Grant::DataLoss(pvc) | Grant::DataAtRisk(pvc) => Binding::Pvc(pvc),
+            Grant::Delete(Named { kind: Kind::Client, name }) => Binding::Client(name),
             Grant::Delete(object) => Binding::Object(object),
-            // Enabling auth restarts every member.
-            Grant::GiveUp(Safeguard::Auth | Safeguard::AuthUsers) => Binding::SettingsAndPods,
+            // Enabling auth restarts every member, and so does dropping the revocation list.
+            Grant::GiveUp(Safeguard::Auth | Safeguard::AuthUsers | Safeguard::Revocations) => {
+                Binding::SettingsAndPods
+            }
             Grant::GiveUp(
                 Safeguard::BackupEncryption
                 | Safeguard::BackupHistory
@@ -208,6 +219,15 @@ impl Grants {
     /// Returns the objects that are deleted permanently.
     pub fn deleted_objects(&self) -> Vec<Named> {
         self.select(|grant| if let Grant::Delete(object) = grant { Some(object) } else { None })
+    }
+
+    /// Returns [`Grants::deleted_objects`] as the object of a sentence, such as "This deletes …".
+    pub fn describe_deleted_objects(&self) -> Vec<String> {
+        let describe = |object: Named| match object.kind {
+            Kind::Client => format!("the current certificates of {}", object.name),
+            _ => object.to_string(),
+        };
+        self.deleted_objects().into_iter().map(describe).collect()
     }
 
     /// Returns the safeguards that are given up.

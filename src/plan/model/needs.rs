@@ -9,6 +9,7 @@ use crate::{
     plan::{Action, Cost, Draft, Grant, Step, Tally, Verb},
     value::{
         object::{Kind, Named},
+        revocation::ClientCertificate,
         safeguard::Safeguard,
     },
     world::observed::journal::Ending,
@@ -89,6 +90,14 @@ impl Draft {
             }
         }
         needs
+    }
+
+    /// Returns the certificates that the plan's steps revoke.
+    pub(crate) fn revoked_certificates(&self) -> impl Iterator<Item = &ClientCertificate> {
+        self.steps.iter().flat_map(|step| &step.actions).flat_map(|action| match action {
+            Action::RevokeCertificates { certificates } => certificates.as_slice(),
+            _ => &[],
+        })
     }
 
     /// Returns true if the plan needs an allowance because it shortens the history of backups.

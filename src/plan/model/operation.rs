@@ -316,7 +316,7 @@ mod tests {
         let fields = names!(
             replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore,
             prefix, overwrite, planned_at, adopt_restored;
-            show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, postpones_rebuild, scope
+            copied_from, show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, postpones_rebuild, scope
         );
         // `--recover` and `--move-in` are values of `restore`.
         let rows = OPERATIONS

@@ -70,5 +70,6 @@ fn warning_code(safeguard: Safeguard) -> WarningCode {
         Safeguard::BackupKeyCheck => WarningCode::BackupKeyMismatch,
         Safeguard::Backups => WarningCode::BackupsEnded,
         Safeguard::NetworkPolicy => WarningCode::PortOpened,
+        Safeguard::Revocations => WarningCode::RevocationsDropped,
     }
 }

@@ -191,6 +191,9 @@ warning_codes! {
         AdvertisedHostNotInCertificate: FailsVisibly,
         /// The NetworkPolicy blocks the tunnel of Istio's ambient mode.
         AmbientTunnelBlocked: FailsVisibly,
+        /// An application keeps its Secret, but the certificate that it has loaded is revoked.
+        // The revocation needs consent.
+        ApplicationsMustRestart: Prevented,
         /// The plan disables auth.
         // Needs consent, unless the file says `enabled = false` or reverts a failed run.
         AuthDisabled: Prevented,
@@ -228,6 +231,8 @@ warning_codes! {
         PasswordReplaced: Requested,
         /// The NetworkPolicy stops restricting a port that nothing else protects.
         PortOpened: NeedsDelete,
+        /// The record beside the backups cannot be read, or says that the restored stack's CA was replaced.
+        RemovedAccessMayReturn: NeedsRollback,
         /// Access is revoked, but the restart that closes open watches is blocked.
         // The run fails, and every later plan includes the restart.
         RestartPostponed: Prevented,
@@ -235,8 +240,11 @@ warning_codes! {
         /// The members cannot enforce a revocation, because of a setting that is not the default.
         RevocationIncomplete: Requested,
         RevocationListBroken: ExistingFault,
+        /// The members stop refusing revoked certificates.
+        // Needs `--allow-delete`.
+        RevocationsDropped: Prevented,
         RoleLosesPermission: FailsVisibly,
-        /// A removed client may hold certificates that an earlier release did not record.
+        /// A removed client may hold certificates that no record names.
         SerialNumbersUnknown: ExistingFault,
         /// The members run with a server certificate that is named after an etcd user.
         ServerCertificateNamesUser: ExistingFault,
@@ -446,6 +454,8 @@ warning_codes! {
         EmptyClusterAfterDestroy: Informs,
         FinalSnapshotSaved: Informs,
         GeneratedPasswordKept: Informs,
+        /// The stack only reads its backup location, which holds another stack's backups.
+        StoreOnlyRead: Informs,
         /// A shorter retention does not apply to the existing backups.
         HoldOnBackups: Informs,
         /// Which empty volumes the guard repairs.

@@ -16,7 +16,9 @@ use super::{
     inventory::recorded_inventory,
 };
 use crate::{
-    desired::{CERTIFICATE_KEYS, Desired, NewDefault, is_protection, missing_protection},
+    desired::{
+        CERTIFICATE_KEYS, Desired, NewDefault, RECORD_MOUNT, RECORD_VOLUME, is_protection, missing_protection,
+    },
     plan::{
         AccessChange, Intent,
         model::{
@@ -285,10 +287,15 @@ fn was_never_applied(applied: &Desired, observed: &Observed, difference: &Differ
     let is_from_before_protection = objects
         .filter_map(|object| observed.live.object(&object.key))
         .all(|live| !missing_protection(&live.body).is_empty());
+    let added_to_backups = [
+        ".initContainers[serve].env".to_owned(),
+        format!(".volumes[{RECORD_VOLUME}]"),
+        format!(".volumeMounts[{RECORD_MOUNT}]"),
+    ];
     is_from_before_protection
         && is_protection(&difference.path, difference.after.as_ref().map(|part| &part.value))
         || difference.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataDir)
-        || difference.before.is_none() && difference.path.contains(".initContainers[serve].env")
+        || difference.before.is_none() && added_to_backups.iter().any(|path| difference.path.contains(path))
 }
 
 /// Returns true if the alert rules differ only because another version of this tool wrote them. The whole rule list is

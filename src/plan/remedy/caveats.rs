@@ -70,7 +70,7 @@ pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
         intent.restore.is_some() || intent.replace.iter().any(|member| pvc.ends_with(&format!("-{member}")))
     };
     let pvcs = needed.deleted_pvcs().into_iter().filter(|pvc| !is_repaired(pvc));
-    let losses: Vec<String> = pvcs.chain(needed.deleted_objects().iter().map(ToString::to_string)).collect();
+    let losses: Vec<String> = pvcs.chain(needed.describe_deleted_objects()).collect();
     let mut caveat = String::new();
     if !losses.is_empty() {
         caveat = format!(

@@ -139,7 +139,12 @@ fn advise_rebuilding_revocation_list(context: PlanContext<'_>) -> Option<Advice>
         return None;
     }
     let planned = PlannedAdvice::plan_with_needed_flags(context, Intent::default());
-    planned.plan.is_applicable().then(|| planned.into_advice("rebuilds the revocation list"))
+    let purpose = if revocation::consent::is_list_lost(context.desired, &context.observed.live) {
+        "lets the members start without the lost revocation list. Removed clients may then connect again"
+    } else {
+        "rebuilds the revocation list"
+    };
+    planned.plan.is_applicable().then(|| planned.into_advice(purpose))
 }
 
 /// If the plain plan also deletes data or objects, the advice is to read that plan first.

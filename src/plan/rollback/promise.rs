@@ -91,6 +91,7 @@ fn obstacle(action: &Action) -> Option<NoRollback> {
         | Action::LabelPvc { .. }
         | Action::Orphan { .. }
         | Action::ProtectPvc { .. }
+        | Action::RecordCertificates { .. }
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
         | Action::RemoveField { .. }

@@ -29,6 +29,7 @@ pub mod consent;
 mod others;
 mod passwords;
 mod released;
+mod restored;
 mod steps;
 mod switch;
 pub mod watches;
@@ -100,7 +101,9 @@ pub struct Changes {
     pub disconnected: BTreeSet<String>,
     /// The users and roles of others, as the journal will list them. `None` if they are unknown.
     pub kept: Option<BTreeSet<Account>>,
-    /// The users and roles of a released stack, which the journal will list as the stack's own.
+    /// Those of `appeared` that stay drift after this plan. `None` if they are unknown.
+    pub undecided: Option<BTreeSet<Account>>,
+    /// The users and roles of a released or restored stack, which the journal will list as the stack's own.
     pub adopted: Option<AuthRecord>,
     /// The users and roles that others have created since the last apply, and that the plan leaves alone.
     pub appeared: Vec<AccessChange>,
@@ -114,9 +117,16 @@ pub struct Changes {
     pub later: bool,
 }
 
-/// Defers all changes to the next plan, which can see the users and roles in the restored data.
+/// Defers the changes to the next plan, which can see the users and roles in the restored data. Only the users that are
+/// known to be unwanted are deleted at once.
 fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
-    Changes { later: is_managed(desired, live), kept: recorded_others(live), ..Changes::default() }
+    let deletions = restored::deletion_step(desired, live);
+    Changes {
+        later: is_managed(desired, live) || deletions.is_some(),
+        gives: Vec::from_iter(deletions),
+        kept: recorded_others(live),
+        ..Changes::default()
+    }
 }
 
 fn recorded_others(live: &Live) -> Option<BTreeSet<Account>> {
@@ -134,7 +144,7 @@ pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
     {
         let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
         let recorded = journal.map_or_default(|journal| journal.auth.clone());
-        changes.track_others(current, &wanted, &recorded, journal);
+        changes.track_others(current, &wanted, &recorded, journal, false);
     }
     changes
 }
@@ -153,15 +163,15 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
     }
     // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
     let journal = if cluster == Cluster::Existing { observed.live.journal.found() } else { None };
-    let adopted = released::accounts_to_adopt(desired, &observed.live, intent);
+    let released = released::accounts_to_adopt(desired, &observed.live, intent);
+    let warning = released.as_ref().and_then(|_| released::warning(desired));
+    let adopted = released.or_else(|| restored::accounts_to_adopt(desired, journal?, &observed.members));
     let recorded = adopted.clone().or_else(|| Some(journal?.auth.clone())).unwrap_or_default();
     if desired.stack.auth.is_none() && !journal.is_some_and(Journal::manages_auth) {
         return Changes::default();
     }
     let mut changes = Changes { kept: recorded_others(&observed.live), adopted, ..Changes::default() };
-    if changes.adopted.is_some() {
-        changes.warnings.extend(released::warning(desired));
-    }
+    changes.warnings.extend(warning);
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     match live_auth(desired, observed, cluster) {
         Ok(Some(current)) if enables && !current.enabled && !all_members_request_certificates(observed) => {
@@ -190,7 +200,9 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
                 &passwords_with_placeholders(desired, &observed.live, &current, &recorded),
                 &mut changes,
             );
-            changes.track_others(&current, &wanted, &recorded, journal);
+            let is_recovery =
+                journal.is_some_and(|journal| restored::is_recovery_of_own_backup(desired, journal));
+            changes.track_others(&current, &wanted, &recorded, journal, is_recovery);
             let enable = changes.toggle_auth(&wanted, &current, &recorded, journal, is_serving);
             let stays_enabled = current.enabled && (enables || !recorded.enabled);
             // Hibernation closes every watch by itself.
@@ -201,7 +213,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             if enable.is_some() && is_serving {
                 changes.warnings.extend(http_warning(desired));
             }
-            changes.add_steps(edits, enable);
+            changes.add_steps(edits, enable, is_serving);
         }
         Ok(None) => changes.later = true,
         Err(failed_read) => changes.failed_reads.push(failed_read),

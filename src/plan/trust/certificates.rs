@@ -15,10 +15,13 @@ use std::{
 
 use jiff::Timestamp;
 
-use super::{revocation, rotation};
+use super::{recovery, revocation, rotation};
 use crate::{
     desired::{Desired, SecretRequest, is_our_secret_key},
-    plan::{Blocked, Code, IssueReason, model::facts::certificate_in},
+    plan::{
+        Blocked, Code, IssueReason,
+        model::facts::{certificate_in, is_missing_or_empty},
+    },
     value::{
         binding,
         certificate::{Ca, Facts, Request, Side, Usage},
@@ -65,13 +68,13 @@ impl CertificateChecker<'_> {
         let ca = ca.and_then(|key| desired.secrets.iter().find(|request| request.object.key == *key));
         match (live.objects.get(&secret.object.key), ca) {
             (Some(Lookup::Absent) | None, None) if bootstrapped => Verdict::Stop(lost_ca_reason(secret)),
-            (Some(Lookup::Absent) | None, _) => Verdict::Issue(IssueReason::Missing),
+            (Some(Lookup::Absent) | None, _) => Verdict::Issue(self.reason_to_create(secret)),
             (Some(Lookup::Failed(_)), _) => Verdict::Good,
             // A run was interrupted between creating the Secret and filling it.
             (Some(Lookup::Found(_)), None)
                 if !bootstrapped && is_missing_or_empty(&secret.object.key, live) =>
             {
-                Verdict::Issue(IssueReason::Missing)
+                Verdict::Issue(self.reason_to_create(secret))
             }
             (Some(Lookup::Found(_)), None) => match usable_certificate(secret, live) {
                 Ok(certificate) => self.judge_generated_ca(secret, certificate),
@@ -79,6 +82,11 @@ impl CertificateChecker<'_> {
             },
             (Some(Lookup::Found(_)), Some(ca)) => self.judge_leaf(secret, ca),
         }
+    }
+
+    fn reason_to_create(self, secret: &SecretRequest) -> IssueReason {
+        recovery::reason_to_restore_ca(self.desired, self.live, &secret.object.key)
+            .unwrap_or(IssueReason::Missing)
     }
 
     /// Decides whether an imported CA must be copied from the Secret `source`.
@@ -156,7 +164,7 @@ impl CertificateChecker<'_> {
         let CertificateChecker { desired, live, bootstrapped, now, .. } = self;
         let ca_verdict = self.judge(ca);
         // A leaf signed by the previous CA would not match the leaves that the new CA signs.
-        if ca_verdict == Verdict::Issue(IssueReason::Missing) {
+        if matches!(ca_verdict, Verdict::Issue(IssueReason::Missing | IssueReason::Stored { .. })) {
             return Verdict::Issue(IssueReason::Broken("its CA is recreated".to_owned()));
         }
         let trusts = live.secrets.get(&secret.object.key).map_or(&[][..], |facts| &facts.trusts);
@@ -203,6 +211,9 @@ impl CertificateChecker<'_> {
             }
             _ if revocation::is_revoked(desired, live, certificate) => {
                 IssueReason::Broken("the current one is revoked".to_owned())
+            }
+            _ if revocation::is_secret_of_moving_client(&secret.object.key, desired, live) => {
+                IssueReason::Broken("its client moves to another namespace".to_owned())
             }
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
             // Expiry takes priority over the next two reasons, because an expired certificate prevents querying the
@@ -271,14 +282,6 @@ fn usable_certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a 
         Some(Ok(facts)) if secret.ca.is_none() && facts.issuer != facts.subject => Ok(facts),
         Some(Ok(facts)) if facts.signed_by.is_none() => Err("the CA in `ca.crt` did not sign it".to_owned()),
         Some(Ok(facts)) => Ok(facts),
-    }
-}
-
-fn is_missing_or_empty(key: &ObjectKey, live: &Live) -> bool {
-    match live.objects.get(key) {
-        Some(Lookup::Found(_)) => live.secrets.get(key).is_none_or(|facts| facts.keys.is_empty()),
-        Some(Lookup::Absent) | None => true,
-        Some(Lookup::Failed(_)) => false,
     }
 }
 
@@ -390,6 +393,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
     };
     let why = match reason {
         IssueReason::Missing => String::new(),
+        IssueReason::Stored { file, .. } => return format!("restore the CA from `{file}`"),
         IssueReason::Expiring(left) => format!(", because it {}", end(*left)),
         IssueReason::NotYet(begins) => {
             format!(", because it is not valid before {}", begins.strftime("%Y-%m-%d %H:%M UTC"))

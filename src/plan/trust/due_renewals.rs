@@ -18,7 +18,9 @@ use crate::{
 pub fn due_renewals(desired: &Desired, live: &Live, now: Timestamp) -> BTreeMap<ObjectKey, String> {
     let checker = CertificateChecker { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let renewal = |secret: &SecretRequest| match checker.judge(secret) {
-        Verdict::Good | Verdict::Stop(_) | Verdict::Issue(IssueReason::Missing) => None,
+        Verdict::Good
+        | Verdict::Stop(_)
+        | Verdict::Issue(IssueReason::Missing | IssueReason::Stored { .. }) => None,
         Verdict::Issue(reason) => Some((secret.object.key.clone(), describe_issuance(secret, &reason))),
     };
     desired.secrets.iter().filter_map(renewal).collect()

@@ -11,20 +11,26 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
+
+use super::recovery;
 use crate::{
     desired::{Desired, revocation as list},
     plan::{Action, Step, model::facts::certificate_in},
     stack::User,
     value::{
+        binding::secret_copy_key_from_annotation,
         certificate::{Facts, Serial},
-        object::Object,
+        object::{Kind, Object, ObjectKey},
         quantity::count,
         revocation::ClientCertificate,
     },
     world::observed::{Live, Lookup, SecretFacts},
 };
 
+pub mod consent;
 pub mod findings;
+mod inherited;
 
 /// Adds the revocation list to the desired state, unless the stack has nothing to enforce.
 pub fn add_list(desired: &mut Desired, live: &Live) {
@@ -42,15 +48,54 @@ pub fn add_list(desired: &mut Desired, live: &Live) {
     }
 }
 
-/// Returns the step that records the new revocations, or `None` if there are none to record.
-pub fn step(desired: &Desired, live: &Live) -> Option<Step> {
-    let certificates = due(desired, live);
-    if certificates.is_empty() || is_record_immutable(desired, live) {
-        return None;
+/// The steps that write the record in the client CA's Secret.
+#[derive(Default)]
+pub struct Steps {
+    /// Revokes the certificates of clients that move to another namespace. Once such a client has its new certificate,
+    /// nothing shows that it has moved.
+    pub before_issuing: Option<Step>,
+    /// The other steps, which need the CA to exist.
+    pub after_issuing: Vec<Step>,
+}
+
+/// Returns the steps that record inherited certificates and new revocations.
+pub fn steps(desired: &Desired, live: &Live, now: Timestamp) -> Steps {
+    if is_record_immutable(desired, live) {
+        return Steps::default();
     }
+    let due = due(desired, live);
+    let recording = inherited::step(desired, live, &due, now);
+    let has_moved = |certificate: &ClientCertificate| {
+        owner_of(certificate, desired).is_some_and(|user| moves(user, &certificate.secret, desired, live))
+    };
+    let (moved, others) = due.into_iter().partition(has_moved);
+    Steps {
+        before_issuing: revoking_step(moved),
+        after_issuing: recording.into_iter().chain(revoking_step(others)).collect(),
+    }
+}
+
+fn revoking_step(certificates: Vec<ClientCertificate>) -> Option<Step> {
     let title =
         format!("revoke {} of {}", count(certificates.len(), "certificate"), describe_clients(&certificates));
-    Some(Step::new(title, vec![Action::RevokeCertificates { certificates }]))
+    (!certificates.is_empty()).then(|| Step::new(title, vec![Action::RevokeCertificates { certificates }]))
+}
+
+/// Whether this Secret holds the certificate of a client that moves to another namespace.
+pub fn is_secret_of_moving_client(key: &ObjectKey, desired: &Desired, live: &Live) -> bool {
+    desired
+        .stack
+        .tls
+        .users
+        .iter()
+        .any(|user| user.secret == key.name && moves(user, &key.name, desired, live))
+}
+
+/// Whether the certificate in the Secret `secret` was given to another namespace than the one that `user` now names.
+fn moves(user: &User, secret: &str, desired: &Desired, live: &Live) -> bool {
+    let original = ObjectKey::new(Kind::Secret, &desired.names.namespace, secret);
+    let given = live.object(&original).and_then(secret_copy_key_from_annotation);
+    given.is_some_and(|given| given.namespace != user.mounted.as_ref().unwrap_or(&original).namespace)
 }
 
 /// Whether an earlier run has revoked this certificate.
@@ -74,25 +119,33 @@ fn is_list_missing(desired: &Desired, live: &Live) -> bool {
         && live.objects.get(&desired.names.revocation_list()).is_some_and(Lookup::is_absent)
 }
 
-/// Returns the certificates that this plan revokes: every known certificate of a client that is not in the stack file.
+/// Returns the certificates that this plan revokes: those that no client in the stack file is meant to have, and those
+/// that are revoked in the Secret that `[tls.ca]` names.
 fn due(desired: &Desired, live: &Live) -> Vec<ClientCertificate> {
-    let Some(ca) = client_ca(desired, live) else { return Vec::new() };
+    let cas = recovery::signing_cas(desired, live);
     let revoked = revoked_serials(desired, live);
     // Someone may have copied this tool's own certificate into another Secret.
     let own = certificate_in(live, &desired.names.operator_secret()).and_then(|facts| facts.serial.as_ref());
+    let is_wanted = |certificate: &ClientCertificate| {
+        let owner = owner_of(certificate, desired);
+        !certificate.is_revoked && owner.is_some_and(|user| !moves(user, &certificate.secret, desired, live))
+    };
     let is_due = |certificate: &ClientCertificate| {
-        ca.holds_ca(&certificate.signed_by)
+        cas.contains(certificate.signed_by.as_str())
             && !revoked.contains(&certificate.serial)
             && own != Some(&certificate.serial)
-            && !desired.stack.tls.users.iter().any(|user| belongs_to(certificate, user))
+            && !is_wanted(certificate)
     };
     let due = known_certificates(desired, live).filter(is_due);
-    let sorted: BTreeSet<_> =
-        due.map(|certificate| ClientCertificate { is_revoked: true, ..certificate }).collect();
-    sorted.into_iter().collect()
+    let mut due =
+        Vec::from_iter(due.map(|certificate| ClientCertificate { is_revoked: true, ..certificate }));
+    due.sort();
+    due.dedup_by(|first, second| first.serial == second.serial);
+    due
 }
 
-/// Returns the certificates in the CA's record, and those in the stack's Secrets that an earlier release did not record.
+/// Returns the certificates in the CA's record, the inherited ones, and those in the stack's Secrets that an earlier
+/// release did not record.
 fn known_certificates<'a>(
     desired: &'a Desired,
     live: &'a Live,
@@ -100,18 +153,24 @@ fn known_certificates<'a>(
     let ca = client_ca(desired, live);
     let recorded =
         ca.and_then(SecretFacts::client_record).into_iter().flat_map(|record| &record.certificates);
+    let inherited = inherited::certificates(desired, live);
     let secrets = live.objects.keys().filter(|key| desired.names.is_application_secret(key));
     let unrecorded =
-        secrets.filter_map(move |key| ca?.unrecorded_client(&key.name, certificate_in(live, key)?));
-    recorded.cloned().chain(unrecorded)
+        secrets.filter_map(move |key| ca?.unrecorded_client(live.object(key)?, certificate_in(live, key)?));
+    recorded.cloned().chain(inherited).chain(unrecorded)
 }
 
-/// A client is identified by its name, so moving it to another Secret revokes nothing. The certificate of a client that
-/// logs in with a password has no name.
+/// Returns the client in the stack file that a certificate was issued to.
+fn owner_of<'a>(certificate: &ClientCertificate, desired: &'a Desired) -> Option<&'a User> {
+    desired.stack.tls.users.iter().find(|user| belongs_to(certificate, user))
+}
+
+/// A client is identified by its common name, so giving it another Secret revokes nothing. The certificate of a client
+/// that logs in with a password has no name.
 fn belongs_to(certificate: &ClientCertificate, user: &User) -> bool {
-    match certificate.common_name.as_str() {
-        "" => user.secret == certificate.secret,
-        name => user.name == name,
+    match user.common_name() {
+        Some(name) => certificate.common_name == name,
+        None => certificate.common_name.is_empty() && certificate.secret == user.secret,
     }
 }
 
@@ -123,11 +182,13 @@ fn all_serials(desired: &Desired, live: &Live) -> BTreeSet<Serial> {
 
 /// Returns the serial numbers that earlier runs have revoked.
 ///
-/// The list counts as well as the record, so that the list never shrinks. It outlives the record if the CA's Secret is
-/// restored from an older export, or if `[tls.existing]` hands the same CA over to another issuer.
-fn revoked_serials(desired: &Desired, live: &Live) -> BTreeSet<Serial> {
-    let recorded = recorded_revocations(desired, live).map(|certificate| certificate.serial.clone());
-    recorded.chain(live_list(desired, live).into_iter().flat_map(list::serials_in)).collect()
+/// Every source counts, so that the list never shrinks. For example, the CA's Secret forgets revocations if it is restored
+/// from an older export, and is gone once `[tls.existing]` hands the same CA over to another issuer.
+pub fn revoked_serials(desired: &Desired, live: &Live) -> BTreeSet<Serial> {
+    let recorded = recorded_revocations(desired, live).map(|certificate| &certificate.serial);
+    let in_journal = live.journal.found().into_iter().flat_map(|journal| &journal.access.revoked);
+    let all = recorded.chain(in_journal).chain(recovery::revoked_serials(desired, live));
+    all.cloned().chain(live_list(desired, live).into_iter().flat_map(list::serials_in)).collect()
 }
 
 fn recorded_revocations<'a>(

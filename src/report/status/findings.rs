@@ -69,6 +69,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.add_attention(clients::resized_pod_warnings(desired, live, &roster));
     status.add_attention(disks::disk_warnings(desired, &roster));
     status.add_attention(plan::revocation::describe_missing_list(desired, live));
+    status.add_attention(plan::revocation::describe_unenforced(desired, live));
     status.add_notes(plan::revocation::describe_unrecorded_revoked_clients(desired, live, now));
     status.add_notes(rejected::notes(desired, live));
     status.add_notes(defragmentations::note(desired, observed, now));
@@ -119,6 +120,9 @@ fn add_auxiliary_findings(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)
             .map(|failed| plan::backup_test::describe(&desired.names, failed)),
     );
+    status.add_attention(live.journal.found().and_then(|journal| {
+        plan::recovery::describe_missing_record(journal.record_upload.as_ref()?, status.last_backup)
+    }));
     status.add_attention(plan::guard_notices(desired, live, now).into_iter().map(|warning| warning.message));
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.add_notes(monitoring::notes(&desired.names, live));

@@ -38,6 +38,7 @@ pub(super) fn validate_backup_section(
         disk,
         continuous,
         encrypt_to,
+        include_cas,
         secret,
         service_account,
     } = section;
@@ -134,6 +135,12 @@ pub(super) fn validate_backup_section(
             ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
         });
     let encrypt_to = encrypt_to.map_or_default(|keys| check_public_keys(f, keys));
+    let include_cas = include_cas.unwrap_or(false);
+    if include_cas && !f.is_key_set("backup.encrypt_to") {
+        f.report_conflicting_value("backup.include_cas", "`backup.include_cas` needs `backup.encrypt_to`")
+            .label("the CAs' private keys are only stored encrypted")
+            .help("run `age-keygen -o backup.key`, and put the public key that it prints in `backup.encrypt_to`");
+    }
     let bucket = bucket?;
     check_syntax(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |address| {
         address.parse().map(|_: crate::stack::Address| ())
@@ -146,6 +153,7 @@ pub(super) fn validate_backup_section(
         schedule,
         unscheduled,
         encrypt_to,
+        include_cas,
         compress: compress.unwrap_or(false),
         is_stored: false,
     })

@@ -94,6 +94,8 @@ kinds! {
     Role: "", "v1", "roles", Etcd;
     /// A protection that a plan gives up, as `--allow-delete` names it. This is not a Kubernetes object.
     Safeguard: "", "v1", "safeguards", Allowance;
+    /// A client whose certificates a plan revokes, as `--allow-delete` names it. This is not a Kubernetes object.
+    Client: "", "v1", "clients", Allowance;
 }
 
 impl Kind {

@@ -7,6 +7,7 @@
 //! - who the members are while there is no quorum to list them;
 //! - which PVC holds each member's data, and therefore which members have lost their data;
 //! - which objects, etcd users and roles were created by runs, and may therefore be deleted;
+//! - which certificates are revoked, and whether the backups have a record of that;
 //! - which etcd version an unfinished upgrade started from;
 //! - what an unfinished run was asked to do, and the snapshot that it saved;
 //! - which backup settings were last in force, and what the last Helm upgrade has replaced;
@@ -27,6 +28,7 @@ use crate::value::{
     source::Moving,
 };
 
+mod access;
 mod accounts;
 pub(crate) mod earlier;
 mod format;
@@ -34,6 +36,7 @@ mod resolved_intent;
 mod run;
 mod safeguards;
 
+pub use access::{Access, Accounts, StoredCas, Upload};
 pub use accounts::{Account, AccountRecord, AuthRecord};
 pub use format::{FORMAT_VERSION, UnknownFields, Unreadable};
 pub use resolved_intent::{Adopted, Replaced, ResolvedIntent, RestoreSource, Restored};
@@ -74,6 +77,19 @@ pub struct Journal {
     /// The etcd users and roles that runs have deleted or kept.
     #[serde(default, skip_serializing_if = "AccountRecord::is_empty")]
     pub accounts: AccountRecord,
+    /// The users and roles of others that came with the recovery of a lost stack, and that its record did not know. They
+    /// count as drift until the user lists or deletes them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub undecided_accounts: BTreeSet<Account>,
+    /// The journal's part of the record that is kept beside the backups.
+    #[serde(default, skip_serializing_if = "Access::is_empty")]
+    pub access: Access,
+    /// Whether that record has reached the backups. `None` until a run has had one to store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record_upload: Option<Upload>,
+    /// The backup location, if the stack was created from another stack's backup there and only reads it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_only_store: Option<String>,
     /// The active data directory. `None` if the stack has only ever had the default, `Names::default_data_dir`.
     #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
     pub data_dir: Option<String>,

@@ -56,6 +56,12 @@ pub enum Action {
         /// The certificates.
         certificates: Vec<ClientCertificate>,
     },
+    /// Adds client certificates to the record in the client CA's Secret. They come from the record beside the backups,
+    /// or from the Secret in `[tls.ca]`.
+    RecordCertificates {
+        /// The certificates.
+        certificates: Vec<ClientCertificate>,
+    },
     /// Applies an object's owned fields.
     Apply {
         /// The full apply body.
@@ -569,6 +575,13 @@ pub enum RestartReason {
 pub enum IssueReason {
     /// The certificate does not exist.
     Missing,
+    /// The CA does not exist, and is restored from beside the backups.
+    Stored {
+        /// The path or address of the encrypted CAs.
+        file: String,
+        /// The SHA-256 of the public key that the restored CA must have.
+        key_sha256: String,
+    },
     /// The certificate expires within the renewal period. The value is the number of days left.
     Expiring(i64),
     /// The certificate is not valid until this time, because a clock was wrong when it was issued.

@@ -64,6 +64,7 @@ impl Action {
             | Action::Release { .. }
             | Action::RemoveField { .. }
             | Action::RequireExpect
+            | Action::RecordCertificates { .. }
             | Action::RevokeCertificates { .. }
             | Action::RestartTogether { .. }
             | Action::Restore { .. }

@@ -596,6 +596,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Downgrade { .. }
         | Action::FlushLogs
         | Action::RestoreKeys { .. }
+        | Action::RecordCertificates { .. }
         | Action::RevokeCertificates { .. }
         | Action::RecordMember { .. } => true,
     };

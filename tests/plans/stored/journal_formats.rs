@@ -52,10 +52,19 @@ fn each_format_is_read_whole() {
 }
 
 #[test]
+fn journal_with_the_stacks_record_is_read_whole_and_copies_that_record_for_backup_pods() {
+    let journal = parsed("journals/access.json");
+    let stored = data("2.0", &journal);
+    assert_eq!(rewritten(&stored, &[]), journal);
+    let for_pods = Journal::from_stored(&stored, &[]).unwrap().to_stored().unwrap()["access.json"].take();
+    assert_eq!(serde_json::from_str::<Value>(for_pods.as_str().unwrap()).unwrap(), journal["access"]);
+}
+
+#[test]
 fn recording_has_the_template_change_and_says_whether_the_journal_needs_a_migration() {
     let text = fixture("recordings/1.12.json");
     let recording = Recording::read(&text).unwrap();
-    assert_eq!(recording.text(), text.replace("\"1.12\"", "\"1.13\""));
+    assert_eq!(recording.text(), text.replace("\"1.12\"", "\"1.14\""));
     let earlier =
         Recording::read(include_str!("../../releases/7b646fe/unfinished/change/recording.json")).unwrap();
     for (recording, needs_migration) in [(recording, false), (earlier, true)] {

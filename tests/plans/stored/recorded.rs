@@ -109,7 +109,8 @@ fn misses_something(world: &World) -> bool {
 fn needs_more_than_is_recorded(world: &World) -> bool {
     let mut nodes = world.live.nodes.found().into_iter().flatten();
     let chosen = !world.desired.stack.placement.node_selector.is_empty();
-    let has_other_data = world.live.source.is_some() || world.live.snapshot_auth.is_some();
+    let has_other_data =
+        world.live.source.is_some() || world.live.snapshot_auth.is_some() || world.live.records.is_some();
     if has_other_data
         || chosen
         || nodes.any(|node| node.traits != Some(Traits::default()))
@@ -195,7 +196,7 @@ fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     };
     let cut = &text[..text.len() / 2];
     let version = |version: &str| {
-        text.replace("\"format_version\": \"1.13\"", &format!("\"format_version\": \"{version}\""))
+        text.replace("\"format_version\": \"1.14\"", &format!("\"format_version\": \"{version}\""))
     };
     let merged = text.replacen("\n  ", "\n<<<<<<< HEAD\n  ", 1);
     let without = text.replace("\"pods\":", "\"pots\":");
@@ -208,8 +209,8 @@ fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
         (&merged, "damaged"),
         (&without, "damaged"),
         (&version("2.0"), "newer"),
-        (&version("1.14").replace("\"pods\":", "\"pots\":"), "newer"),
-        (&version("1.14"), "fine"),
+        (&version("1.15").replace("\"pods\":", "\"pots\":"), "newer"),
+        (&version("1.15"), "fine"),
     ] {
         assert_eq!(why(text), wanted);
     }

@@ -33,7 +33,7 @@ fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss(
 fn recording_with_a_hold_and_saved_plan_that_ends_the_backups_are_read_without_loss() {
     let text = include_str!("../../fixtures/recordings/1.13.json");
     let recording = Recording::read(text).unwrap();
-    assert_eq!(parse(&recording.text()), parse(text));
+    assert_eq!(parse(&recording.text()), parse(&text.replace("\"1.13\"", "\"1.14\"")));
     let journal = recording.observed().live.journal.found().unwrap().clone();
     let stored = journal.to_stored().unwrap();
     assert_eq!(parse(stored["journal"].as_str().unwrap())["requires"], json!(["holds"]));
@@ -43,4 +43,13 @@ fn recording_with_a_hold_and_saved_plan_that_ends_the_backups_are_read_without_l
     let saved = PlanFile::read(text).unwrap();
     assert_eq!(json!(saved)["content"], parse(text)["content"]);
     assert_eq!(saved.stored_plan().unwrap().plan.grants().flags(), ["--allow-delete Safeguard/backups"]);
+}
+
+#[test]
+fn recording_after_a_revocation_and_saved_plan_of_a_recovery_are_read_without_loss() {
+    let text = include_str!("../../fixtures/recordings/1.14.json");
+    assert_eq!(parse(&Recording::read(text).unwrap().text()), parse(text));
+
+    let text = include_str!("../../fixtures/saved/1.14.json");
+    assert_eq!(json!(PlanFile::read(text).unwrap())["content"], parse(text)["content"]);
 }

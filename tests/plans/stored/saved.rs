@@ -65,11 +65,13 @@ fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
         let mut one = saved(&world);
         let text = one.text();
         let read = PlanFile::read(&text).expect("it is whole");
-        // The file holds only the messages of warnings. A run plans its record of the backups again.
+        // The file holds only the messages of warnings. A run plans its records of backups and access again.
         if let Content::Plan(stored) = &mut one.content {
             let mut plan = Draft::clone(&stored.plan);
             plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
             plan.backups = None;
+            plan.access_update = Default::default();
+            plan.requested = Default::default();
             assert_eq!(read.stored_plan().map(|read| &*read.plan), Some(&plan));
             stored.plan = finished(&plan);
         }

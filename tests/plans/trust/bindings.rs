@@ -30,6 +30,17 @@ fn outdated_app_secret_is_not_updated_if_no_password_is_available_for_it() {
 }
 
 #[test]
+fn secret_of_another_stack_blocks_the_plan_and_names_that_stack() {
+    let mut world = World::wanting("[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'\n");
+    let bound =
+        Bound { exists: true, is_taken: true, other_stack: Some("prod/sales".into()), ..Bound::default() };
+    world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
+    let blocked = format!("{:?}", world.unchecked_plan().blocked);
+    assert!(blocked.contains("was written by the stack `prod/sales`"), "{blocked}");
+    assert!(blocked.contains("remove this entry from `[[tls.users]]`"), "{blocked}");
+}
+
+#[test]
 fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
     let file = format!("{COPIED}[guard]\nimage = 'tool:1'\nrepairs = ['certificates']")
         .replace(", password_secret = 'gone'", "");

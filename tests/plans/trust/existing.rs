@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use etcdctl_stack::{
     report::status,
     value::{
+        access::Auth,
         certificate::{Ca, Facts, Refused, Side, Usage},
         object::{Kind, ObjectKey},
     },
-    world::observed::{Members, SecretFacts},
+    world::observed::{Fetched, Members, SecretFacts},
 };
 
 use crate::{
@@ -20,6 +21,7 @@ use crate::{
 };
 
 const BOTH: &str = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n";
+const NO_HTTP_API: &str = "[etcd.extra_args]\nenable-grpc-gateway = \"false\"\n";
 
 fn key(name: &str) -> ObjectKey {
     ObjectKey::new(Kind::Secret, "etcd-orders", name)
@@ -164,6 +166,7 @@ fn auth_with_existing_certificates_requires_the_common_name_root() {
     assert_eq!(codes(&plan), ["plan::existing_certificate"]);
     assert!(plan.blocked[0].reason.text().contains("common name must be `root`"), "{:?}", plan.blocked);
     world.certificate(&key("server-cert")).subject = "root".into();
+    world.desired = stack(&format!("{BOTH}[auth]\nenabled = true\n{NO_HTTP_API}"));
     assert!(world.plan().is_applicable());
     assert!(!world.plan().warning_texts().concat().contains("pose as"));
     without_allowed_peers(&mut world);
@@ -223,6 +226,21 @@ fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
         assert!(titles(&plan).contains(&together), "{:?} {:?}", titles(&plan), plan.blocked);
         assert_eq!(plan.needs().downtime.len(), 3);
     }
+}
+
+#[test]
+fn server_certificate_that_is_named_after_a_user_blocks_auth_and_is_reported_once_it_runs() {
+    let words = "a request to etcd's HTTP API can run as that user without a password";
+    let mut world = running();
+    world.certificate(&key("server-cert")).subject = "root".into();
+    world.desired = stack(&format!("{BOTH}[auth]\nenabled = true\n"));
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::existing_certificate"]);
+    assert!(plan.blocked[0].reason.text().contains(words), "{:?}", plan.blocked);
+
+    world.etcd_state().auth = Fetched::Found(Auth { enabled: true, ..Auth::default() });
+    warns_of(&world.unblocked_plan(), words);
+    assert!(world.report().attention.iter().any(|line| line.text().contains(words)));
 }
 
 const CA: &str = "[tls.ca]\nsecret = \"company-ca\"\n";

@@ -45,6 +45,22 @@ fn one_year_certificate_is_kept_until_it_is_due_and_then_ends_with_its_ca() {
 }
 
 #[test]
+fn plan_that_removes_the_guards_renewals_reissues_the_short_certificates() {
+    for rest in [String::new(), format!("{GUARD}repairs = [\"space\"]\n")] {
+        let mut world = World::applied(&format!("{GUARD}repairs = [\"certificates\"]\n"));
+        world.desired = stack(&rest);
+        for leaf in world.desired.secrets.clone().iter().filter(|secret| secret.ca.is_some()) {
+            world.certificate(&leaf.object.key).not_after = days(265);
+        }
+        let plan = world.plan();
+        let actions = plan.steps.iter().flat_map(|step| &step.actions);
+        let reissued =
+            actions.filter(|action| matches!(action, Action::Issue { request, .. } if request.ends_with_ca));
+        assert_eq!((reissued.count(), plan.restarts().len()), (3, 0), "{rest}");
+    }
+}
+
+#[test]
 fn certificate_that_ends_with_its_ca_is_only_renewed_with_that_ca() {
     let mut world = World::bootstrapped();
     let names = world.desired.names.clone();

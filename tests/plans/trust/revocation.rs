@@ -18,15 +18,15 @@ use crate::harness::{
     worlds::{NOW, World, codes, days, stack, stack_file, titles, uid},
 };
 
-const API: &str = "[[tls.users]]\nname = \"api\"\n";
-const WEB: &str = "[[tls.users]]\nname = \"web\"\n";
+pub const API: &str = "[[tls.users]]\nname = \"api\"\n";
+pub const WEB: &str = "[[tls.users]]\nname = \"web\"\n";
 
-fn secret(name: &str) -> ObjectKey {
+pub fn secret(name: &str) -> ObjectKey {
     ObjectKey::new(Kind::Secret, "etcd-orders", name)
 }
 
 /// A stack of an earlier release, whose clients `api` and `web` have the serial numbers 0a and 0b.
-fn unrecorded(more: &str) -> World {
+pub fn unrecorded(more: &str) -> World {
     let text = format!("{more}{API}{WEB}");
     let mut world = World::applied(&text);
     for (name, serial) in [("orders-user-api", 0x0a), ("orders-user-web", 0x0b), ("orders-operator", 0x0f)] {
@@ -42,7 +42,7 @@ fn unrecorded(more: &str) -> World {
 }
 
 /// The same stack with a record, in which `api` also has an earlier certificate with the serial number 01.
-fn recorded(more: &str) -> World {
+pub fn recorded(more: &str) -> World {
     let mut world = unrecorded(more);
     let mut entry = |name: &str| {
         ClientCertificate::issued(name, world.certificate(&secret(name))).expect("a certificate")
@@ -53,17 +53,17 @@ fn recorded(more: &str) -> World {
     world
 }
 
-fn set_record(world: &mut World, record: Result<ClientRecord, String>) {
+pub fn set_record(world: &mut World, record: Result<ClientRecord, String>) {
     world.live.secrets.get_mut(&secret("orders-client-ca")).expect("the client CA").clients = Some(record);
 }
 
-fn wanting(mut world: World, rest: &str) -> World {
+pub fn wanting(mut world: World, rest: &str) -> World {
     world.desired = adjust_to_live(&stack(rest), &world.live);
     world
 }
 
 /// Applies the removal of `api`.
-fn after_removal(world: World) -> World {
+pub fn after_removal(world: World) -> World {
     let mut world = wanting(world, WEB);
     let mut record = ClientRecord::default();
     record.add(&revoked_by(&world.plan()), NOW);
@@ -75,7 +75,7 @@ fn after_removal(world: World) -> World {
     wanting(world, WEB)
 }
 
-fn revoked_by(plan: &Plan) -> Vec<ClientCertificate> {
+pub fn revoked_by(plan: &Plan) -> Vec<ClientCertificate> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let revoked = actions.filter_map(|action| match action {
         Action::RevokeCertificates { certificates } => Some(certificates.clone()),
@@ -84,7 +84,7 @@ fn revoked_by(plan: &Plan) -> Vec<ClientCertificate> {
     revoked.flatten().collect()
 }
 
-fn listed(world: &World) -> Vec<String> {
+pub fn listed(world: &World) -> Vec<String> {
     world.desired.revocation_list.iter().flat_map(serials_in).map(String::from).collect()
 }
 
@@ -137,7 +137,9 @@ fn plan_and_status_say_how_long_certificates_of_an_earlier_release_may_work() {
     warns_of(&world.applicable_plan(), words);
     warns_of(&world.applicable_plan(), "--rotate-ca client");
     assert_eq!(listed(&world), ["0a"]);
-    let status = after_removal(unrecorded("")).report();
+    let mut world = after_removal(unrecorded(""));
+    world.takes_template_up("orders-7d");
+    let status = world.report();
     assert!(status.notes.iter().any(|note| note.text().contains(words)), "{:?}", status.notes);
     assert!(!status.needs_attention(), "{:?}", status.attention);
 }

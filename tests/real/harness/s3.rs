@@ -39,7 +39,7 @@ pub fn server() -> Server {
     let host = std::env::var("CLUSTER_SERVER").expect("tests/cluster/enter sets CLUSTER_SERVER");
     let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default();
     let address = port::reserved(host.parse::<Ipv4Addr>().expect("an address")).to_string();
-    let server = Server { process: started(&address, dir.path(), SECRET), address, dir };
+    let server = Server { process: started(&address, dir.path(), &["--secret", SECRET]), address, dir };
     server.listens();
     server
 }
@@ -47,8 +47,17 @@ pub fn server() -> Server {
 impl Server {
     /// The same bucket, which now takes another secret.
     pub fn restart_with(&mut self, secret: &str) {
+        self.restart(&["--secret", secret]);
+    }
+
+    /// From now on, the server refuses every write.
+    pub fn restart_read_only(&mut self) {
+        self.restart(&["--secret", SECRET, "--readonly"]);
+    }
+
+    fn restart(&mut self, options: &[&str]) {
         kill(&mut self.process.0);
-        self.process = started(&self.address, self.dir.path(), secret);
+        self.process = started(&self.address, self.dir.path(), options);
         self.listens();
     }
 
@@ -63,9 +72,10 @@ impl Server {
     }
 }
 
-fn started(address: &str, dir: &Path, secret: &str) -> Process {
+fn started(address: &str, dir: &Path, options: &[&str]) -> Process {
     let child = Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
-        .args(["--port", address, "--access", "test", "--secret", secret, "--access-log"])
+        .args(options)
+        .args(["--port", address, "--access", "test", "--access-log"])
         .arg(dir.join(ACCESS_LOG))
         .arg("posix")
         .arg(dir)

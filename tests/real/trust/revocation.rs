@@ -203,8 +203,10 @@ fn soak_renaming_a_client_locks_out_its_leaked_credential() {
     let leaked = copy_of(&place, "api");
     place.write(&format!("{}[[tls.users]]\nname = \"api-2\"\nsecret = \"orders-user-api\"\n", members(1)));
     let planner = Identity::beside(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);
-    says(&planner.tool("plan", &["--allow-downtime"]).expect(0), &["revoke 1 certificate of `api`"]);
-    println!("{}", place.apply(&["--allow-downtime"]).stdout);
+    let allowed = ["--allow-downtime", "--allow-delete", "Client/api"];
+    planner.tool("plan", &allowed).expect(0);
+    place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(3);
+    println!("{}", place.apply(&allowed).stdout);
 
     let get_with = |pair: &Pair| {
         let certificate = place.write_file("leaked.crt", &pair.certificate_pem);

@@ -84,7 +84,7 @@ impl LiveWorld {
                 source,
                 left: [].into(),
             });
-            let Some(bucket) = Store::in_bucket(stack) else {
+            let Some(bucket) = self.writable_bucket().await else {
                 if backups.found.is_empty() {
                     return Ok(None);
                 }
@@ -125,8 +125,12 @@ impl LiveWorld {
         let dir = self.snapshot_dir().ok();
         let moved = dir.map(|dir| dir.join(KnownSnapshot::MOVED)).filter(|moved| moved.is_dir());
         let dirs = dir.map(Path::to_owned).into_iter().chain(moved);
-        let stores: Vec<Store<'_>> =
-            Store::in_bucket(stack).into_iter().chain(dirs.map(|dir| Store::in_dir(stack, dir))).collect();
+        let stores: Vec<Store<'_>> = self
+            .writable_bucket()
+            .await
+            .into_iter()
+            .chain(dirs.map(|dir| Store::in_dir(stack, dir)))
+            .collect();
         let marked = self.while_renewing_lock(async {
             let journal = self.reader.object(&self.names.journal()).await;
             let install = journal.found().and_then(|journal| journal.uid().zip(journal.created()));

@@ -2,7 +2,10 @@
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
-    clients::pki::{self, Signer},
+    clients::{
+        kubernetes::Claimed,
+        pki::{self, Signer},
+    },
     engine::execute::{Failure, World as _},
     value::{
         access::SecretVersion,
@@ -15,7 +18,7 @@ use crate::{
 
 impl LiveWorld {
     /// Reads the certificate and the private key of a CA from its Secret.
-    async fn read_ca_secret(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
+    pub(super) async fn read_ca_secret(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
         match self.writer.pair(key).await {
             Lookup::Found(credentials) => Ok(credentials),
             Lookup::Absent => Err(refused(format!("`{key}` does not exist"))),
@@ -71,18 +74,30 @@ impl LiveWorld {
         };
         let issued = pki::certify(request, signer, self.now())
             .map_err(|error| refused(format!("cannot issue `{}`: {error}", request.subject)))?;
-        let Some(Credentials { ca_pem, certificate_pem, key_pem, next }) = issued else { return Ok(()) };
+        let Some(issued) = issued else { return Ok(()) };
         if request.usage == Usage::Client && self.names.is_application_secret(&object.key) {
-            let facts = pki::facts(certificate_pem.as_bytes(), None, Some(ca_pem.as_bytes())).ok();
+            let facts =
+                pki::facts(issued.certificate_pem.as_bytes(), None, Some(issued.ca_pem.as_bytes())).ok();
             let certificate = facts.and_then(|facts| ClientCertificate::issued(&object.key.name, &facts));
             self.record_certificates(certificate.as_slice()).await?;
         }
+        self.write_credentials(object, issued, &claimed, take).await
+    }
+
+    /// Writes a certificate, its key and its CAs to the Secret that was claimed.
+    pub(super) async fn write_credentials(
+        &self,
+        object: &Object,
+        Credentials { ca_pem, certificate_pem, key_pem, next }: Credentials,
+        claimed: &Claimed,
+        take: &[Conflict],
+    ) -> Result<(), Failure> {
         let next = next.map(|next| [("next.crt", next.certificate_pem), ("next.key", next.key_pem)]);
         let values = [("ca.crt", ca_pem), ("tls.crt", certificate_pem), ("tls.key", key_pem)]
             .into_iter()
             .chain(next.into_iter().flatten())
             .map(|(key, value)| (key.to_owned(), value.into_bytes()));
-        self.writer.put_secret(object, values.collect(), &claimed, take).await?;
+        self.writer.put_secret(object, values.collect(), claimed, take).await?;
         // Drop the cached operator certificate, in case it was just renewed.
         *self.credentials.lock().await = None;
         self.members.lock().await.clear();

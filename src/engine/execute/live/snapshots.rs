@@ -17,8 +17,9 @@ use crate::{
     backup::{
         self, BackupSource, Stored,
         detour::Detour,
+        record,
         snapshot::{self, Confirmed, Place, SavedSnapshot, encrypted, scratch},
-        store::{self, Location},
+        store::{self, Location, Store},
     },
     clients::{etcd, tunnel},
     desired::{
@@ -46,6 +47,8 @@ pub(super) struct SnapshotState {
     pub(super) desired: Option<Desired>,
     /// The route of the next snapshot.
     pub(super) route: Mutex<Route>,
+    /// Whether the stack only reads its bucket, which holds another stack's backups.
+    only_reads_bucket: Mutex<bool>,
     /// The remaining ways to upload a local snapshot to the bucket. `None` until a snapshot needs a detour.
     pub(super) detour: Mutex<Option<Detour>>,
     /// The local snapshots that are to be uploaded once the members are back.
@@ -68,6 +71,7 @@ impl SnapshotState {
             snapshot_dir,
             desired: None,
             route: Route::Local.into(),
+            only_reads_bucket: Mutex::default(),
             detour: Mutex::default(),
             postponed: Mutex::default(),
             failed_note: Mutex::default(),
@@ -104,6 +108,17 @@ impl LiveWorld {
     /// Sets the route for all later snapshots.
     pub(crate) async fn set_snapshot_route(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
+    }
+
+    /// Keeps the run from leaving notes in the stack's bucket.
+    pub(crate) async fn only_read_bucket(&self) {
+        *self.snapshots.only_reads_bucket.lock().await = true;
+    }
+
+    /// Returns the stack's bucket, unless it has none or only reads it.
+    pub(super) async fn writable_bucket(&self) -> Option<Store<'_>> {
+        let only_reads = *self.snapshots.only_reads_bucket.lock().await;
+        Store::in_bucket(&self.snapshots.desired.as_ref()?.stack).filter(|_| !only_reads)
     }
 
     pub(super) fn snapshot_dir(&self) -> Result<&Path, Failure> {
@@ -147,7 +162,12 @@ impl LiveWorld {
         let desired = desired.ok_or_else(|| {
             refused("cannot run snapshot pods, because this run was started without a stack configuration")
         })?;
-        Ok(BackupSource { reader: self.reader.clone(), writer: self.writer.clone(), desired })
+        Ok(BackupSource {
+            reader: self.reader.clone(),
+            writer: self.writer.clone(),
+            desired,
+            credentials: None,
+        })
     }
 
     /// Saves a snapshot of the member `via`, following the run's route.
@@ -186,6 +206,10 @@ impl LiveWorld {
             source.mark_local_snapshot(&saved.path).await?;
         }
         let location = self.upload_if_required(&saved).await?;
+        if let (Location::Local(_), Ok(source)) = (&location, self.helper_pod_runner()) {
+            // The run goes on without it, as it does when it cannot store the record in the bucket.
+            drop(Box::pin(record::store_beside(&location, &source.reader, source.desired)).await);
+        }
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 

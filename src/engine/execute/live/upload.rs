@@ -57,8 +57,10 @@ impl LiveWorld {
         let route = *self.snapshots.route.lock().await;
         match route {
             Route::Local => Ok(Location::Local(saved.path.clone())),
-            Route::AfterOutage => {
-                self.snapshots.postponed.lock().await.push(saved.clone());
+            Route::AfterOutage | Route::InsteadOfBucket => {
+                if route == Route::AfterOutage {
+                    self.snapshots.postponed.lock().await.push(saved.clone());
+                }
                 Ok(Location::Local(
                     self.while_renewing_lock(self.keep_locally(saved, self.snapshot_dir()?)).await?,
                 ))

@@ -9,6 +9,7 @@ use crate::{
     plan::{Blocked, Fact, Plan, Step, Tally, Warning},
     report::format_failed_reads,
     value::message::Message,
+    value::object::{Kind, Named},
 };
 
 /// The maximum number of list items to show.
@@ -106,7 +107,13 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
             format_names(&at_risk)
         ));
     }
-    let objects: Vec<String> = needed.deleted_objects().iter().map(ToString::to_string).collect();
+    let (clients, objects): (Vec<Named>, _) =
+        needed.deleted_objects().into_iter().partition(|object| object.kind == Kind::Client);
+    if !clients.is_empty() {
+        let names = Vec::from_iter(clients.into_iter().map(|client| client.name));
+        items.push(format!("**Permanently revokes** the certificates of {}.", format_names(&names)));
+    }
+    let objects = Vec::from_iter(objects.iter().map(ToString::to_string));
     if !objects.is_empty() {
         items.push(format!("**Permanently deletes**: {}.", format_names(&objects)));
     }

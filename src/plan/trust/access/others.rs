@@ -29,12 +29,16 @@ pub(super) fn revived(journal: &Journal) -> BTreeSet<Account> {
 
 impl Changes {
     /// Sets the users and roles of others that the journal will list, and warns about those that it does not list yet.
+    ///
+    /// If `is_recovery` is true, the plan finishes the recovery of a lost stack. An unknown account may then be one that
+    /// a run had deleted, so it is not listed until the user has decided about it.
     pub(super) fn track_others(
         &mut self,
         current: &Auth,
         wanted: &Auth,
         recorded: &AuthRecord,
         journal: Option<&Journal>,
+        is_recovery: bool,
     ) {
         let nothing = Journal::default();
         let journal = journal.unwrap_or(&nothing);
@@ -45,18 +49,20 @@ impl Changes {
             None => is_restoring,
         };
         let is_left_alone = |account: &&Account| {
-            let is_wanted = match account {
-                Account::Role(name) => wanted.roles.contains_key(name),
-                Account::User(name) => wanted.users.contains_key(name),
-            };
             let subject = Subject::from(*account);
-            !is_wanted && !self.shown.iter().any(|change| change.of == subject && change.verb.is_some())
+            !account.is_in(wanted)
+                && !self.shown.iter().any(|change| change.of == subject && change.verb.is_some())
         };
         let appeared: Vec<&Account> = others.iter().filter(is_new).filter(is_left_alone).collect();
+        let is_undecided = |account: &&Account| is_recovery || journal.undecided_accounts.contains(account);
+        let undecided = BTreeSet::from_iter(appeared.iter().copied().filter(is_undecided).cloned());
         let names = appeared.iter().map(|account| describe(account, current));
         if let Some(names) = names.reduce(|list, name| format!("{list}, {name}")) {
-            let when =
-                if is_restoring { "came with the restored data" } else { "appeared since the last apply" };
+            let when = if is_restoring || undecided.len() == appeared.len() {
+                "came with the restored data"
+            } else {
+                "appeared since the last apply"
+            };
             let (it, is) = if appeared.len() == 1 { ("It", "is") } else { ("They", "are") };
             self.warnings.push(WarningCode::AccountsAppeared.warning(format!(
                 "{names} {when}. {it} {is} not in the stack file, and {is} kept. To delete a user or role, apply \
@@ -64,7 +70,8 @@ impl Changes {
             )));
         }
         self.appeared = appeared.into_iter().map(|account| to_access_change(account, current)).collect();
-        self.kept = Some(others);
+        self.kept = Some(&others - &undecided);
+        self.undecided = Some(undecided);
     }
 }
 

@@ -5,7 +5,12 @@ use crate::plan::Step;
 
 impl Changes {
     /// Builds the steps in this order: grant access, disable auth, change passwords, revoke access, enable auth.
-    pub(super) fn add_steps(&mut self, edits: Vec<(Subject, SubjectChanges)>, enable: Option<Step>) {
+    pub(super) fn add_steps(
+        &mut self,
+        edits: Vec<(Subject, SubjectChanges)>,
+        enable: Option<Step>,
+        is_serving: bool,
+    ) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
             format!("{verb} {}", names.join(", "))
@@ -32,7 +37,8 @@ impl Changes {
             self.takes.push(Step::new(title, actions).costing(costs));
         }
         // Revoke access before any member restarts. Otherwise, watches that reconnect would keep the old permissions.
-        if enable.is_some() || !self.disconnected.is_empty() {
+        // Likewise, revoke it before the client Service is created.
+        if enable.is_some() || !self.disconnected.is_empty() || !is_serving {
             self.gives.append(&mut self.takes);
         }
         self.gives.extend(enable);

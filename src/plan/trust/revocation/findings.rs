@@ -5,7 +5,7 @@ use jiff::Timestamp;
 
 use super::{
     all_serials, belongs_to, client_ca, describe_clients, due, is_list_altered, is_list_missing,
-    is_record_immutable, known_certificates, live_list, recorded_revocations,
+    is_record_immutable, known_certificates, live_list, recorded_revocations, revoked_serials,
 };
 use crate::{
     desired::{Desired, parse_applied_stack, revocation as list},
@@ -23,7 +23,9 @@ pub fn add_to_plan(plan: &mut Draft, desired: &Desired, live: &Live, now: Timest
     plan.blocked.extend(unreadable_record_blocker(desired, live));
     let due = due(desired, live);
     let unknown = describe_earlier_certificates(desired, live, &due, now).into_iter();
-    let unknown = unknown.chain(describe_clients_without_serials(desired, live));
+    let unknown = unknown
+        .chain(describe_clients_without_serials(desired, live))
+        .chain(describe_certificates_from_elsewhere(desired, live, &due));
     plan.warnings.extend(unknown.map(|text| WarningCode::SerialNumbersUnknown.warning(text)));
     let not_enforced = [
         describe_optional_certificates(desired, &due).map(Message::from),
@@ -95,6 +97,68 @@ fn describe_earlier_certificates(
         until = until.strftime("%Y-%m-%d"),
         replace_ca = describe_replacing_ca(desired)
     ))
+}
+
+/// Says that a removed client may hold a certificate that this install has never seen.
+fn describe_certificates_from_elsewhere(
+    desired: &Desired,
+    live: &Live,
+    due: &[ClientCertificate],
+) -> Option<Message> {
+    let origin = match (live.journal.found()?.access.unrecorded_before, desired.names.imported()) {
+        _ if due.is_empty() => return None,
+        (Some(recovered_at), _) => {
+            format!(
+                "was issued between the export of the CA and the recovery on {}",
+                recovered_at.strftime("%Y-%m-%d")
+            )
+        }
+        (None, Some(source)) => format!("was signed elsewhere with the CA in `{source}`"),
+        (None, None) => return None,
+    };
+    Some(message!(
+        "a certificate of {clients} that {origin} may be missing from the record, and is then not revoked. \
+         {replace_ca}",
+        clients = describe_clients(due),
+        origin,
+        replace_ca = describe_replacing_ca(desired)
+    ))
+}
+
+/// Names the running members that have not restarted since a revocation, and says what still works on them.
+pub fn describe_unenforced(desired: &Desired, live: &Live) -> Option<String> {
+    let revoked = revoked_serials(desired, live);
+    if desired.revocation_list.is_none() || revoked.is_empty() {
+        return None;
+    }
+    let wanted = list::stamp_for(&revoked);
+    let is_listed = live_list(desired, live).is_some_and(|found| list::serials_in(found) == revoked);
+    let revisions = live.revisions.found()?;
+    let mut accepting = Vec::new();
+    let mut connected = Vec::new();
+    for pod in live.pods.found()?.iter().filter(|pod| pod.phase == "Running") {
+        let Some(revision) = revisions.iter().find(|revision| pod.revision.as_ref() == Some(&revision.name))
+        else {
+            continue;
+        };
+        match list::stamp_of(&revision.template) {
+            Some(stamp) if stamp == wanted => {}
+            Some(_) if is_listed => connected.push(pod.name.as_str()),
+            _ => accepting.push(pod.name.as_str()),
+        }
+    }
+    let (members, effect) = if accepting.is_empty() {
+        (connected, "keep the connections that it has open to")
+    } else {
+        (accepting, "still connect to")
+    };
+    (!members.is_empty()).then(|| {
+        format!(
+            "a revocation is not yet in force: the removed client can {effect} {} until `apply` has restarted \
+             the members",
+            members.join(", ")
+        )
+    })
 }
 
 /// Names the clients that this plan removes, and of which no certificate is known. Their Secrets are gone or hold a

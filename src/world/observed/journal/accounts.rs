@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::Journal;
-use crate::value::access::{ROOT, SecretVersion};
+use crate::value::access::{Auth, ROOT, SecretVersion};
 
 /// The etcd users and roles that runs have created, and whether they enabled auth.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +33,11 @@ impl AuthRecord {
         *self == AuthRecord::default()
     }
 
+    /// Returns the roles and users.
+    pub fn accounts(&self) -> impl Iterator<Item = Account> {
+        self.roles.iter().cloned().map(Account::Role).chain(self.users.keys().cloned().map(Account::User))
+    }
+
     /// Whether runs currently manage no users, roles or auth setting. Unlike `is_empty`, this ignores
     /// `had_password`.
     pub fn is_nothing(&self) -> bool {
@@ -48,6 +53,16 @@ pub enum Account {
     Role(String),
     /// The user with this name.
     User(String),
+}
+
+impl Account {
+    /// Whether `auth` has this role or user.
+    pub(crate) fn is_in(&self, auth: &Auth) -> bool {
+        match self {
+            Account::Role(name) => auth.roles.contains_key(name),
+            Account::User(name) => auth.users.contains_key(name),
+        }
+    }
 }
 
 /// The users and roles that runs have deleted or kept.

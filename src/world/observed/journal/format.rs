@@ -3,6 +3,7 @@
 //! ```text
 //! format_version: "2.0"
 //! journal: '{"requires":[],"run":{...},"members":{...},...}'
+//! access.json: '{...}'      a copy of the journal's field `access`, for backup pods
 //! ```
 //!
 //! Every write replaces the whole journal, so a version must not write a journal that it only partly understands. It
@@ -12,6 +13,7 @@
 use serde_json::{Map, Value, json};
 
 use super::{Journal, earlier};
+use crate::value::revocation::ACCESS_KEY;
 
 /// The format that every run writes.
 pub const FORMAT_VERSION: &str = "2.0";
@@ -78,6 +80,10 @@ impl Journal {
         let mut journal = json!(self);
         let has_holds = self.backups.as_ref().is_some_and(|backups| !backups.holds.is_empty());
         journal["requires"] = if has_holds { json!([HOLDS]) } else { json!([]) };
-        Some(json!({ "format_version": FORMAT_VERSION, "journal": journal.to_string() }))
+        let mut data = json!({ "format_version": FORMAT_VERSION, "journal": journal.to_string() });
+        if let Some(access) = journal.get("access") {
+            data[ACCESS_KEY] = access.to_string().into();
+        }
+        Some(data)
     }
 }
