@@ -10,7 +10,8 @@
 #                     comment and read approvals. A job token cannot.
 #
 # The job `plan` also needs a webhook for merge request events, which triggers the default branch.
-stages: [plan, apply]
+#
+# The jobs use GitLab's default stages, because a list of stages here would replace that of an including pipeline.
 
 workflow:
   # By default, a new pipeline also cancels an apply that has not started yet, and that merge is never applied.
@@ -43,7 +44,7 @@ variables:
 # that checks out the merge request or runs its code: that code would get root on etcd.
 plan:
   extends: .tool
-  stage: plan
+  stage: test
   # Has Git.
   image: buildpack-deps:trixie-scm
   # The plans of all merge requests run on one branch, and must not cancel each other.
@@ -103,7 +104,7 @@ plan:
 # give it a variable with a secret.
 offline:
   extends: .tool
-  stage: plan
+  stage: test
   interruptible: true
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_PATH != $CI_MERGE_REQUEST_PROJECT_PATH
@@ -117,7 +118,9 @@ offline:
 
 apply:
   extends: .tool
-  stage: apply
+  stage: deploy
+  # A run that is killed does not roll back.
+  timeout: 2h
   # One job at a time; the others wait.
   resource_group: etcdctl-stack-apply
   interruptible: false
@@ -138,10 +141,10 @@ apply:
 
 drift:
   extends: .tool
-  stage: plan
+  stage: test
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
     - export KUBECONFIG="$PLAN_KUBECONFIG"
-    # Exits with 2, and so fails, if someone changed a stack by hand.
+    # Exits with 2, and so fails, if someone changed a stack by hand, or a certificate is due for renewal.
     - etcdctl-stack plan stacks/ --drift

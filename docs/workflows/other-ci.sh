@@ -3,7 +3,7 @@
 #
 #   other-ci.sh plan    saves the plans in plans/. Keep that folder as an artifact.
 #   other-ci.sh apply   applies exactly the plans in plans/, and fails if one of them has changed
-#   other-ci.sh drift   exits with 2 if someone changed a stack by hand
+#   other-ci.sh drift   exits with 2 if someone changed a stack by hand, or a certificate is due for renewal
 #
 # It needs etcdctl-stack on PATH, and KUBECONFIG. That kubeconfig gives root on etcd, so only let jobs of
 # your protected default branch have it.
