@@ -220,10 +220,13 @@ runs:
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         code=0
-        etcdctl-stack plan stacks/ --drift ${RECURSIVE:+--recursive} 2>&1 || code=$?
+        report=$(etcdctl-stack plan stacks/ --drift ${RECURSIVE:+--recursive} 2>&1) || code=$?
+        printf '%s\n' "$report"
         echo "::$token::"
-        # 2: something drifted. 1: something could not be read.
-        if [ "$code" -eq 2 ]; then
+        # 2: something drifted, or a certificate is due. 1: something could not be read.
+        if [ "$code" -eq 2 ] && grep -q '^Renewal due:' <<< "$report" && ! grep -q '^Drift:' <<< "$report"; then
+          echo '::error::a certificate is due for renewal: merge any edit of its stack file, even of a comment'
+        elif [ "$code" -eq 2 ]; then
           echo '::error::something changed since the last apply: the log above shows what, and who changed it'
         fi
         exit "$code"

@@ -13,6 +13,7 @@ mod exit;
 mod files;
 mod fleet;
 mod metrics;
+mod pipeline;
 mod process;
 mod pull_request;
 mod reviews;

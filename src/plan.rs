@@ -76,6 +76,7 @@ mod model;
 pub mod new_defaults;
 mod objects;
 mod offline;
+pub mod once;
 mod order;
 mod ownership;
 pub(crate) mod reads;
@@ -127,6 +128,7 @@ pub use model::intent::{Intent, Restore, Scope};
 pub use model::known_after_apply::unknown;
 pub use model::needs::{Counts, Needs};
 pub use model::object_owner::{set_by_others, stays_because};
+pub use model::once::{NeededTable, OnceUse};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::{NoRollback, Rollback};
 pub use model::source::{ChangeSource, FieldChange};
@@ -198,6 +200,9 @@ pub struct Draft {
     /// What else the journal will say about access, and where the stack's record goes.
     #[serde(skip)]
     pub access_update: AccessUpdate,
+    /// What the stack file's `[once]` table requests and allows. Not part of the digest.
+    #[serde(default, skip_serializing_if = "OnceUse::is_empty")]
+    pub once: OnceUse,
     /// The backup settings for the journal. `None` if the run leaves that record alone. A saved plan has the CronJob
     /// and a warning instead.
     #[serde(skip)]

@@ -20,6 +20,7 @@ mod mask;
 mod memory;
 mod merged;
 mod model;
+mod once;
 mod places;
 pub(crate) mod production;
 mod rolled_back;
@@ -50,6 +51,7 @@ pub use import::from_values::{
 };
 pub use import::starter::starter;
 pub use model::*;
+pub use once::{IN_SYNC_JOB, Once, Pinning};
 pub use places::{Place, Places, Position};
 pub(crate) use rolled_back::with_volumes_of;
 pub use schema::schema;
@@ -64,6 +66,8 @@ pub(crate) const DEFAULT_REPOSITORY: &str = "registry.k8s.io/etcd";
 pub struct Checked {
     /// The validated settings, with defaults filled in.
     pub stack: Stack,
+    /// The `[once]` table. Unless it has operations, its token may come from Helm's `tool.allow.once`.
+    pub once: Once,
     /// Warnings about the file, sorted by position.
     pub warnings: Vec<Finding>,
     /// Where each key is in the file.
@@ -94,21 +98,30 @@ pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
 
 /// Validates the tree that the schema check returned for a file without `extends`.
 fn validate_tree(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
-    let stack = check::check(walk::to_stack_file(tree), &mut finder);
+    let (stack, mut once) = check::check(walk::to_stack_file(tree), &mut finder);
+    let helm_token = helm::Release::of(text).and_then(|release| Some(release.settings?.allow.once));
+    if let Some(token) = helm_token.filter(|token| !token.is_empty() && once.operations.is_empty()) {
+        once.token = token;
+    }
     let (found, mut places) = finder.finish();
     // Text that was merged through `extends` keeps the name of the user's file, but not its line numbers. Drop the
     // positions, because they would point to the wrong lines.
     if merged::is_merged(text) {
         places.keys.clear();
     }
-    Checked::from_findings(stack, found, places)
+    Checked::from_findings(stack, once, found, places)
 }
 
 impl Checked {
-    fn from_findings(stack: Stack, found: Vec<Finding>, places: Places) -> Result<Self, Findings> {
+    fn from_findings(
+        stack: Stack,
+        once: Once,
+        found: Vec<Finding>,
+        places: Places,
+    ) -> Result<Self, Findings> {
         if found.iter().any(|finding| finding.severity == Severity::Error) {
             return Err(Findings { all: found });
         }
-        Ok(Checked { stack, warnings: found, places })
+        Ok(Checked { stack, once, warnings: found, places })
     }
 }

@@ -65,9 +65,20 @@ impl FromStr for Data {
     /// Parses `SNAPSHOT`, `SNAPSHOT@POINT` or `@POINT`. The `@` is not a separator if the whole text names an
     /// existing file, or if it is part of a directory name.
     fn from_str(typed: &str) -> Result<Self, String> {
-        let split =
-            if typed.contains('@') && !Path::new(typed).exists() { typed.rsplit_once('@') } else { None };
-        match split.filter(|(_, point)| !point.contains('/') || point.parse::<Point>().is_ok()) {
+        if typed.contains('@') && Path::new(typed).exists() {
+            return typed.parse().map(Data::Snapshot);
+        }
+        Data::in_store(typed)
+    }
+}
+
+impl Data {
+    /// Parses a value without looking for a local file with that name.
+    pub fn in_store(typed: &str) -> Result<Self, String> {
+        match typed
+            .rsplit_once('@')
+            .filter(|(_, point)| !point.contains('/') || point.parse::<Point>().is_ok())
+        {
             None => typed.parse().map(Data::Snapshot),
             Some(("", point)) => Ok(Data::Point(None, point.parse()?)),
             Some((snapshot, point)) => Ok(Data::Point(Some(snapshot.parse()?), point.parse()?)),

@@ -15,6 +15,7 @@ use crate::{
     output::{plan_file::StoredPlan, render},
     plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
     report::{Approved, command, describe_recent_repairs, short_name},
+    stack::Checked,
     value::{
         canonical::sha256,
         command::{Command, Target},
@@ -30,9 +31,10 @@ pub fn can_prompt() -> bool {
     io::stdin().is_terminal() && !is_automated()
 }
 
-/// Hashes the stack's settings and the identity of its Kubernetes cluster, to detect changes during a rollout.
+/// Hashes the stack's settings, its `[once]` table and the identity of its Kubernetes cluster, to detect changes during a rollout.
 pub fn stack_and_cluster_hash(loaded: &StackFile, plan: &Plan) -> String {
-    sha256(&json!([loaded.checked.stack, plan.target.context, plan.target.cluster_uid.found()]))
+    let Checked { stack, once, .. } = &loaded.checked;
+    sha256(&json!([stack, once.operations, once.token, plan.target.context, plan.target.cluster_uid.found()]))
 }
 
 /// The arguments that determine how a plan is approved: at a prompt, with `--expect` or `--auto-approve`, or by

@@ -42,14 +42,14 @@ impl Reviews {
         Ok(Reviews { job, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
     }
 
-    /// Returns the digest of a stack's approved plan, if any. Prints who approved it, or why it is not approved.
+    /// Returns the approval of a stack's plan, if there is one. Prints who approved it, or why it is not approved.
     ///
     /// `files` holds the stack file first, followed by its shared files.
-    pub async fn approved_digest(
+    pub async fn find_approval(
         &mut self,
         files: &[String],
         output: &Output,
-    ) -> Result<Option<String>, Exit> {
+    ) -> Result<Option<Approval>, Exit> {
         let Reviews { job, forge, me, requests, comments } = self;
         let failed = |error| report_forge_error(&error, output);
         let file = &files[0];
@@ -69,7 +69,7 @@ impl Reviews {
                     comment::find_marker_for_file(file, notes, me)
                         .map(|marker| ((number, marker.name.clone()), marker)),
                 );
-                Ok(Some(digest))
+                Ok(Some(Approval { digest, by }))
             }
             Err(Unapproved { reason, help }) => {
                 output.error(format!("{file} is not approved: {reason}"), Some(help.into()));

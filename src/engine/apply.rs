@@ -11,7 +11,7 @@ use crate::{
     clients::kubernetes::Error,
     plan::{Allowances, Plan},
     report::{Event, Report},
-    world::observed::audit::Commit,
+    world::observed::audit::{Commit, Pipeline},
 };
 
 mod compare;
@@ -34,6 +34,8 @@ pub struct Settings {
     pub is_file_from_journal: bool,
     /// The Git commit of the stack file, for the journal.
     pub commit: Option<Commit>,
+    /// The CI job and the approver, for the journal.
+    pub pipeline: Pipeline,
     /// Responds to the questions of a `--move-in`.
     pub person: Option<Person>,
 }

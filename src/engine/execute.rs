@@ -38,7 +38,10 @@ use crate::{
     report::{Event, Outcome, Report, describe},
     value::message::Message,
     world::{
-        observed::{Journal, audit::Commit},
+        observed::{
+            Journal,
+            audit::{Commit, Pipeline},
+        },
         rules::stopping,
     },
 };
@@ -134,6 +137,8 @@ pub struct Options {
     pub stack: String,
     /// The Git commit of the stack file, if one is known.
     pub commit: Option<Commit>,
+    /// The CI job and the approver.
+    pub pipeline: Pipeline,
     /// The timeout for each wait within a step.
     pub step_timeout: Duration,
 }

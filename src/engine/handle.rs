@@ -23,7 +23,7 @@ use crate::{
     backup::snapshot,
     clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, ResponseCache, Writer},
     plan::move_in::{Stage, Unfinished},
-    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode},
+    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode, once},
     stack::{Cloud, Stack},
     world::observed::Journal,
 };
@@ -170,9 +170,16 @@ impl Handle {
         let snapshot_dir = self.snapshots.as_deref();
         let reader = self.reader();
         let mut caller = caller.clone();
-        let backups = Backups { snapshot_dir, in_bucket: caller.listed_backups.take() };
-        let gathered =
-            Box::pin(gather(backups, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
+        let mut gather_for = async |intent: &Intent| {
+            let backups = Backups { snapshot_dir, in_bucket: caller.listed_backups.take() };
+            Box::pin(gather(backups, purpose, &reader, stack, intent, self.clock.local_clock())).await
+        };
+        let mut gathered = gather_for(intent).await?;
+        let reduced = once::without_spent_operations(intent, &file.checked, &gathered.observed.live);
+        if let Some(reduced) = &reduced {
+            gathered = gather_for(reduced).await?;
+        }
+        let intent = reduced.as_ref().unwrap_or(intent);
         let skew = self.clock.is_wrong().map(|message| WarningCode::ClockSkew.warning(message));
         caller.warnings.extend(skew);
         Ok(gathered.plan(file, intent, caller, self.now(), None))

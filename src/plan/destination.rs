@@ -248,7 +248,7 @@ impl Destination {
             (Route::ByPod(Fallback::KeepLocal) | Route::ThroughHere(Fallback::KeepLocal), Some(dir)) => {
                 format!(
                     "`{bucket}`. If that fails, the run continues with {local} snapshot in \
-                 `{dir}`{fate}. Pass `--strict-snapshot` to stop the run instead"
+                 `{dir}`{fate}. With `apply --strict-snapshot`, the run stops instead"
                 )
             }
             (Route::ByPod(_) | Route::ThroughHere(_), _) => {

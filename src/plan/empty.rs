@@ -36,6 +36,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
                 .map_or_default(|journal| journal.undecided_accounts.clone()),
             ..AccessUpdate::default()
         },
+        once: Default::default(),
         backups: None,
         keys: None,
         steps: Vec::new(),

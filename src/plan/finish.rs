@@ -12,13 +12,13 @@ use super::{
     destination::{ChartPvc, Destination},
     helm,
     make::{self, Drafted},
-    new_defaults, offline,
+    new_defaults, offline, once,
     ownership::renamed_stack,
     rollback, vanished,
 };
 use crate::{
     desired::Desired,
-    stack::{Checked, helm::Release},
+    stack::{Checked, IN_SYNC_JOB, helm::Release},
     value::command::Target,
     world::observed::{Observed, Snapshots, guard::Counted},
 };
@@ -70,6 +70,8 @@ pub struct Caller {
     /// The allowances in the values of a Helm release that is only being previewed. If the plan needs more, a warning
     /// says how to grant them.
     pub helm_allowances: Option<Allowances>,
+    /// Whether a plan that needs an allowance also prints the token for it, because flags may not be an option.
+    pub offers_token: bool,
     /// The warnings that came up while the inputs were gathered, such as a backup that `latest` skipped.
     pub warnings: Vec<Warning>,
     /// The backups in the bucket, if the command has just listed them. The plan then does not list them again.
@@ -109,6 +111,9 @@ pub fn plan(inputs: PlanInputs<'_>) -> Plan {
     if let Some(caller) = caller {
         add_findings_about_caller(&mut plan, caller, inputs);
     }
+    if let Some(file) = file {
+        add_once_table(&mut plan, file, inputs);
+    }
     new_defaults::omit_waiting_if_blocked(&mut plan);
     if let Some(file) = file {
         refer_to_file(&mut plan, file);
@@ -147,13 +152,6 @@ fn add_live_findings(
 fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInputs<'_>) {
     let PlanInputs { desired, observed, intent, file, .. } = inputs;
     plan.warnings.extend(caller.warnings.iter().cloned());
-    // This comes before the destination can add costs, because the chart's Jobs compute the token without them.
-    if let (Some(allowances), Some(file)) = (&caller.helm_allowances, file)
-        && !allowances.missing(plan).is_empty()
-    {
-        let warning = helm::missing_allowance_warning(file.text, &file.checked.stack, plan, &observed.live);
-        plan.warnings.extend(warning);
-    }
     if let Some(destination) = &caller.destination {
         let release =
             file.filter(|file| helm::is_helm_release_file(file.path)).and_then(|file| Release::of(file.text));
@@ -163,6 +161,25 @@ fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInpu
     if let Some(pvc) = &caller.chart_pvc {
         pvc.block_if_full(plan, &observed.members);
         pvc.show_addresses(plan);
+    }
+}
+
+/// Comes after everything that can add a grant.
+fn add_once_table(
+    plan: &mut Draft,
+    file: PlannedFile<'_>,
+    PlanInputs { observed, intent, caller, .. }: PlanInputs<'_>,
+) {
+    let is_helm = helm::is_helm_release_file(file.path);
+    let limits = once::Limits {
+        may_roll_back: !is_helm && file.path != IN_SYNC_JOB,
+        offers_token: is_helm || caller.is_some_and(|caller| caller.offers_token),
+    };
+    once::add_to_plan(plan, file.checked, &observed.live, intent, limits);
+    if let Some(allowances) = caller.and_then(|caller| caller.helm_allowances.as_ref())
+        && (!allowances.missing(plan).is_empty() || intent.is_from_table)
+    {
+        plan.warnings.extend(helm::missing_allowance_warning(plan, file.text));
     }
 }
 

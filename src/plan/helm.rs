@@ -11,21 +11,17 @@ use crate::{
     },
     stack::{
         Stack,
-        helm::{Allow, IN_JOBS, RENDERED, Release, SAME_UPGRADE_TIME},
+        helm::{IN_JOBS, RENDERED, Release, SAME_UPGRADE_TIME},
         parse_stored,
     },
     value::{
         message::{Message, message},
-        safeguard::Safeguard,
         shell::quoted,
     },
     world::observed::{Live, Observed, ResolvedIntent, template_record::HelmRevision},
 };
 
 pub mod rollback;
-mod token;
-
-pub use token::{allowances_granted_by_token, required_helm_allowances};
 
 /// Whether this stack file name belongs to a Helm release, whose plans are applied by `helm upgrade`.
 pub fn is_helm_release_file(file: &str) -> bool {
@@ -101,40 +97,31 @@ pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?.stack)
 }
 
-/// Describes an upgrade's destructive effects and the `--set` flag that approves them. `values` is the prefix of
-/// the chart's value names.
-pub fn how_to_allow(
-    Allow { data_loss, delete, downtime, once, empty_cluster }: &Allow,
-    values: &str,
-) -> String {
-    let safeguard = |name: &String| Safeguard::named(&name.parse().ok()?);
-    let effects = delete.iter().filter_map(safeguard).map(|safeguard| safeguard.effect().to_owned());
-    let delete: Vec<&str> =
-        delete.iter().filter(|name| safeguard(name).is_none()).map(String::as_str).collect();
-    let costs = [
-        (!data_loss.is_empty()).then(|| format!("deletes or risks the data of {}", data_loss.join(", "))),
-        (!delete.is_empty()).then(|| format!("deletes {}", delete.join(", "))),
-        downtime.then(|| "makes the cluster unavailable".to_owned()),
-        empty_cluster.then(|| "gives clients an empty cluster".to_owned()),
-    ];
-    let costs = Vec::from_iter(costs.into_iter().flatten().chain(effects)).join(", and ");
-    format!(
-        "the plan {costs}. To allow this one change, upgrade with the same values and `--set {}`",
-        quoted(&format!("{values}tool.allow.once={once}"))
-    )
+/// Describes what an upgrade needs a token for, and the `--set` flag with that token. `text` is the release's stack
+/// file. Returns `None` if no token would allow the plan.
+pub fn how_to_allow(plan: &Draft, text: &str) -> Option<String> {
+    let needed = plan.once.needed.as_ref()?;
+    let values = Release::of(text)?.settings?.values;
+    let mut effects =
+        Vec::from_iter(plan.once.operations.iter().map(|line| format!("`once` requests `{line}`")));
+    effects.extend(plan.grants().0.iter().map(|grant| grant.sentence(plan)));
+    effects.dedup();
+    let flag = quoted(&format!("{values}tool.allow.once={}", needed.token));
+    let how = if !plan.once.operations.is_empty() {
+        // Without its token, the table would request the operations again in the next upgrade.
+        format!("set `{values}once.allow` to `{}` in the same place as the operations", needed.token)
+    } else if needed.drops_operations {
+        format!("remove `{values}once` from the values, and upgrade with `--set {flag}`")
+    } else {
+        format!("upgrade with the same values and `--set {flag}`")
+    };
+    Some(format!("{}. To allow this one change, {how}", effects.join(", and ")))
 }
 
 /// Says which value lets an upgrade apply this plan. `text` is the release's stack file.
-pub(super) fn missing_allowance_warning(
-    text: &str,
-    stack: &Stack,
-    plan: &Draft,
-    live: &Live,
-) -> Option<Warning> {
-    let allow = required_helm_allowances(stack, plan, live)?;
-    let values = Release::of(text)?.settings?.values;
-    let mut message = how_to_allow(&allow, &values);
-    if allow.empty_cluster {
+pub(super) fn missing_allowance_warning(plan: &Draft, text: &str) -> Option<Warning> {
+    let mut message = how_to_allow(plan, text)?;
+    if plan.replaces_lost_cluster() {
         message.push_str(
             ". To restore a backup instead, install the release without that value. Its Job then changes \
              nothing, and records the values that the restore command needs",

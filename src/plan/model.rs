@@ -19,6 +19,7 @@ pub mod intent;
 pub mod known_after_apply;
 pub mod needs;
 pub mod object_owner;
+pub mod once;
 pub mod operation;
 pub mod removal;
 pub mod rollback;

@@ -27,7 +27,7 @@ pub(super) use promise::promise;
 pub(crate) use promise::terms;
 pub(super) use record::repeated_failure_warning;
 pub(crate) use record::{
-    advice_after_rollback, describe_failure, describe_next_step, is_rollback, record_at_end, record_at_start,
+    advice_after_rollback, describe_failure, describe_next_step, record_at_end, record_at_start,
     repeated_failure,
 };
 pub(crate) use undo::{FailedRun, RollbackPlan, Undo, plan_rollback};

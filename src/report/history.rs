@@ -12,7 +12,7 @@ use crate::{
     value::object::Named,
     world::observed::{
         Journal, LeaseHolder,
-        audit::{Audit, ChangedNames, Effects},
+        audit::{Audit, ChangedNames, Effects, Pipeline},
         guard::Proofs,
         journal::{PastRun, RunRecord, Snapshot, StepCount},
     },
@@ -53,6 +53,9 @@ pub struct Entry {
     /// The run's allowances, and whose access it changed.
     #[serde(flatten)]
     pub effects: Effects,
+    /// The CI job that made the run, and who approved it.
+    #[serde(flatten)]
+    pub pipeline: Pipeline,
     /// The snapshot that the run saved, if any.
     pub snapshot: Option<Snapshot>,
     /// The guard's repairs, each with the evidence that justified it. Empty if a user started the run.
@@ -125,6 +128,7 @@ fn entry(run: PastRun, if_unfinished: Ended) -> Entry {
         summary: run.summary,
         audit: run.audit,
         effects: run.effects,
+        pipeline: run.pipeline,
         snapshot: run.snapshot,
         repairs: run.repairs,
     }

@@ -20,6 +20,7 @@ mod inherited;
 mod maintenance;
 mod monitoring;
 mod network;
+mod once;
 mod ownership;
 mod placement;
 mod pod;
@@ -33,7 +34,7 @@ pub(super) use etcd::{max_quota_for_volume, min_volume_size_for_quota};
 use std::collections::BTreeMap;
 
 use super::{
-    Budget, Probes, Resources, Stack,
+    Budget, Once, Probes, Resources, Stack,
     file::{ProbesSection, RawStackFile},
     finding::{Finder, Finding},
     places::join_key_path,
@@ -52,8 +53,8 @@ enum Origin {
     Adopted,
 }
 
-/// Builds a `Stack` from the keys that passed the schema check, and adds any errors and warnings to `f`.
-pub(super) fn check(file: RawStackFile, f: &mut Finder) -> Stack {
+/// Builds a `Stack` and its `[once]` table from the keys that passed the schema check, and adds any errors and warnings to `f`.
+pub(super) fn check(file: RawStackFile, f: &mut Finder) -> (Stack, Once) {
     let names = file.stack.unwrap_or_default();
     let origin = if file.inherited.is_some() { Origin::Adopted } else { Origin::Bootstrapped };
     basics::check_stack_section(&names, origin, f);
@@ -127,7 +128,8 @@ pub(super) fn check(file: RawStackFile, f: &mut Finder) -> Stack {
     shapes::check_kubernetes_fields(f, &stack);
     check_extended_resources(f, &stack.resources);
     disk::warn_about_disk_space(f, &stack);
-    stack
+    let once = once::validate_once_section(f, &stack, file.once.unwrap_or_default());
+    (stack, once)
 }
 
 /// Requires equal requests and limits for resources that Kubernetes never overcommits, such as huge pages and GPUs.

@@ -13,11 +13,13 @@ use super::{Budget, OnScaleDown, StorageKind, kubernetes::Source};
 
 mod auth;
 mod guard;
+mod once;
 mod pod;
 mod tls;
 
 pub(super) use auth::*;
 pub(super) use guard::*;
+pub(super) use once::*;
 pub(super) use pod::*;
 pub(super) use tls::*;
 
@@ -87,6 +89,9 @@ pub(super) struct RawStackFile {
     /// Names that the cluster had before this tool adopted it. `init --from`
     /// writes them. Except for `root_password`, they can never change.
     pub inherited: Option<InheritedSection>,
+    /// One change that needs an allowance, or that the rest of the file cannot express, such as replacing a member.
+    /// Its token makes it happen once, so the table can stay in the file afterwards.
+    pub once: Option<OnceSection>,
 }
 
 /// Name and namespace of the stack, and metadata for all of its objects.

@@ -63,9 +63,6 @@ pub struct Settings {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) snapshot_pvc: Option<String>,
     pub allow: Allow,
-    /// The allowances that the `allow.once` token granted, stored so that an interrupted run can resume.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub granted: Option<Allow>,
     /// Helm's `global` values, indexed by the stack file key that each can supply. Only lists keys that the user left
     /// unset. A null means that there is no global value.
     defaults: BTreeMap<String, Value>,
@@ -82,10 +79,6 @@ pub struct Allow {
     pub delete: Vec<String>,
     pub downtime: bool,
     pub once: String,
-    /// Whether an empty cluster may replace a lost one. Only a token grants this, and only for the current plan, so it
-    /// is neither read from the values nor stored.
-    #[serde(skip)]
-    pub empty_cluster: bool,
 }
 
 /// Whether the stack is already running when a release is applied.

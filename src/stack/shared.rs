@@ -11,10 +11,11 @@ use super::{
 };
 
 /// The keys that a shared file cannot set, each with the help text for its error.
-const UNSHAREABLE_KEYS: [(&str, &str); 3] = [
+const UNSHAREABLE_KEYS: [(&str, &str); 4] = [
     ("extends", "list all shared files in `extends` of the stack file"),
     ("stack.name", "set it in each stack file"),
     ("inherited", "set it in the stack file of the adopted cluster"),
+    ("once", "set it in the stack file that it is meant for"),
 ];
 
 /// A file of shared defaults that a stack file lists in `extends`.
@@ -216,12 +217,12 @@ fn merge_and_validate_layers(name: &str, mut layers: Vec<Layer>) -> Result<Exten
     let (_, last) = layers.last().expect("the stack file is a layer");
     let count = known.len();
     let mut merged_finder = Finder::merged(places.clone(), last, known);
-    let stack = check::check(walk::to_stack_file(tree.clone()), &mut merged_finder);
+    let (stack, once) = check::check(walk::to_stack_file(tree.clone()), &mut merged_finder);
     for finding in &merged_finder.found()[count..] {
         let source_layer = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));
         source_layer.expect("each key is from a layer").1.add_from_merged(finding.clone());
     }
-    let checked = Checked::from_findings(stack, collect_findings(layers), places)?;
+    let checked = Checked::from_findings(stack, once, collect_findings(layers), places)?;
     Ok(Extended { text: merged::render_stack_file(&tree), checked, tree })
 }
 

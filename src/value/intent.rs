@@ -70,6 +70,9 @@ pub struct Intent {
     pub abandon: bool,
     /// Whether to dry-run every object, including those that appear unchanged.
     pub verify: bool,
+    /// Whether the stack file's `[once]` table has requested the operations, instead of flags.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_from_table: bool,
     /// Whether to run the members on their current data instead of rebuilding it, and leave `--restore previous`
     /// unfinished. A run sets this after its rebuild has failed.
     #[serde(skip)]
@@ -77,6 +80,20 @@ pub struct Intent {
     /// The repairs that a guard's plan is limited to. `None` for other plans.
     #[serde(skip)]
     pub scope: Option<Scope>,
+}
+
+impl Intent {
+    /// Returns `operations` with this intent's options, and with the deletions that its allowances request.
+    #[must_use]
+    pub fn with_operations(&self, operations: Intent) -> Intent {
+        let Intent { skip_snapshot, stop_first, verify, .. } = *self;
+        Intent { skip_snapshot, stop_first, verify, delete: &self.delete | &operations.delete, ..operations }
+    }
+
+    /// Whether anything but a deletion is requested in addition to the stack file.
+    pub fn has_operations(&self) -> bool {
+        *self != self.with_operations(Intent::default())
+    }
 }
 
 /// Limits a guard's plan to certain repairs. The plan ignores unrelated differences.

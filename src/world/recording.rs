@@ -73,6 +73,9 @@ pub struct Recording {
     quotas: Option<Vec<Quota>>,
     /// Null if there is no journal.
     journal: Option<Past>,
+    /// The journal's UID.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    install: Option<String>,
     /// Null if no pod is running.
     etcd: Option<Etcd>,
     /// The results of TLS handshakes with the members.
@@ -172,6 +175,7 @@ impl Recording {
                 .map(|nodes| nodes.into_iter().map(|node| Node { traits: None, ..node }).collect()),
             quotas: sorted_by_name(live.quotas.found(), |quota| quota.name.clone()),
             journal: live.journal.found().map(|journal| Past::of(journal, live.has_snapshot)),
+            install: live.install_id.clone(),
             etcd: Etcd::of(members),
             handshakes: handshakes.clone(),
             previous_owner: live.previous_owner.found().cloned(),
@@ -277,6 +281,7 @@ impl Recording {
             kubernetes: self.kubernetes.clone(),
             secrets: self.secrets.clone(),
             passwords: self.passwords.iter().map(password).collect(),
+            install_id: self.install.clone(),
             pods: Lookup::Found(self.pods.clone()),
             revisions: recorded_list(self.revisions.as_ref().map(|all| {
                 all.iter()

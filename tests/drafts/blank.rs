@@ -36,6 +36,7 @@ pub fn blank() -> Draft {
         kept_accounts: None,
         adopted_accounts: None,
         access_update: Default::default(),
+        once: Default::default(),
         backups: None,
         keys: None,
         inventory: Default::default(),

@@ -62,6 +62,7 @@ fn apply(
         tool_version: "test".into(),
         stack: format!("{FILE}{edit}"),
         commit: None,
+        pipeline: Default::default(),
         step_timeout: Duration::from_secs(300),
     };
     let mut events = Vec::new();

@@ -97,6 +97,7 @@ mod manual_edits;
 mod meanwhile;
 mod moving;
 mod obstacles;
+mod once;
 mod operations;
 mod peers;
 mod physics;

@@ -359,6 +359,7 @@ impl Simulator {
             tool_version: "test".into(),
             stack: String::new(),
             commit: None,
+            pipeline: Default::default(),
             step_timeout: Duration::from_secs(120),
         };
         self.state.borrow_mut().over = false;

@@ -11,6 +11,7 @@ mod guard;
 mod harness;
 mod members;
 mod objects;
+mod once;
 mod ownership;
 mod permissions;
 mod safety;

@@ -129,7 +129,7 @@ fn drift_output_lists_certificates_that_are_due_for_renewal() {
   ~ Secret/etcd-orders/orders-operator  DUE FOR RENEWAL
       `apply` would issue certificate `root`, client, for 365 days, because it expires in 5 days
 
-Drift: 1 certificate due for renewal. `plan` shows what `apply` would do about it.
+Renewal due: nobody has changed the stack, but it has 1 certificate due for renewal. Run `apply`.
 ",
     );
     let json = render::drift_json("orders.toml", "orders", &since(), &drift);

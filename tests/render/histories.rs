@@ -36,6 +36,7 @@ pub fn run() -> RunRecord {
 fn past(finished_at: Option<Timestamp>) -> PastRun {
     PastRun {
         effects: Default::default(),
+        pipeline: Default::default(),
         repairs: Default::default(),
         unknown: Default::default(),
         audit: None,

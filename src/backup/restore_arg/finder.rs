@@ -73,6 +73,8 @@ pub enum Error {
     File { path: PathBuf, error: io::Error },
     #[error("{0}")]
     NoLatest(String),
+    #[error("{0}")]
+    Invalid(String),
     /// Each of `others` is a path and its description. `is_full_restore` says whether all data was to be replaced.
     #[error(
         "the proven snapshots in `{place}` are not of this stack's cluster, but of another with the same name"
@@ -99,7 +101,7 @@ impl Error {
                 message!("{backups} lists the stack's snapshots", backups)
             }
             Error::Unfit(_, why) => why.help().into(),
-            Error::NoLatest(_) => {
+            Error::NoLatest(_) | Error::Invalid(_) => {
                 message!("{backups} lists all snapshots; specify which snapshot to restore", backups)
             }
             Error::NoLogInFile | Error::NotInFile(_) => message!(

@@ -110,6 +110,7 @@ impl Applies {
             child: _,
             shown: _,
             subject: _,
+            reviewer: _,
         } = how;
         let Allowed { deletion: Deletion { allow_data_loss, allow_delete }, allow_downtime, allow_rollback } =
             &intents.allowed;
@@ -192,6 +193,9 @@ pub struct RunFlags {
     /// differ.
     #[arg(long, hide = true, value_name = "HASH")]
     pub subject: Option<String>,
+    /// Who has approved the pull request, as the parent process has found.
+    #[arg(long, hide = true, value_name = "NAME")]
+    pub reviewer: Option<String>,
 }
 
 #[derive(Debug, Args)]

@@ -51,7 +51,7 @@ Examples:
     etcdctl-stack apply orders.toml --replace orders-1
   restart all members, one by one
     etcdctl-stack apply orders.toml --restart
-  scale down: lower `members`, then name the PVCs whose data is deleted
+  scale down with on_scale_down = 'delete': lower `members`, and name the PVCs
     etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-orders-3
 
 Before apply deletes data, you have to type the stack's name. Without a

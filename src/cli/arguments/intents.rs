@@ -196,6 +196,7 @@ impl Intents {
             stop_first: self.stop_first,
             abandon: self.abandon,
             verify: self.verify,
+            is_from_table: false,
             postpones_rebuild: false,
             scope: None,
         }

@@ -20,7 +20,7 @@ use crate::{
             stacks,
         },
         fleet::git,
-        process,
+        is_automated, pipeline, process,
         terminal::{commands, consent, events::Events, output::Output, parent::Parent, progress::Progress},
     },
     engine::{
@@ -134,7 +134,7 @@ async fn plan_and_apply(
     let how = &arguments.how;
     let dir = arguments.how.snapshot_dir.as_deref();
     snapshot_dir::choose_snapshot_dir(dir).iter().for_each(|dir| scratch::delete_abandoned(dir));
-    let Resolved { intent, warnings, mut listed } = match &saved {
+    let mut resolved = match &saved {
         Some(stored) => Resolved { intent: stored.intent.clone(), ..Resolved::default() },
         None => snapshots::resolve_restore(&arguments.intents, &loaded, dir, Some(global), output)
             .await
@@ -144,23 +144,30 @@ async fn plan_and_apply(
     let cluster = &cluster.with_snapshots_in(snapshot_dir::choose_snapshot_dir(dir));
     let stack = &loaded.checked.stack;
     // The loop below calls this each time, because another run may fill the chart's PVC in the meantime.
-    let mut caller = |destination| Caller {
+    let caller = |destination, resolved: &mut Resolved| Caller {
         destination: Some(destination),
         chart_pvc: destination::chart_pvc(Database::Smallest),
         commands: Some(commands::for_stack(&loaded, global)),
         helm_allowances: None,
-        warnings: warnings.clone(),
-        listed_backups: listed.take(),
+        offers_token: is_automated() || how.child,
+        warnings: resolved.warnings.clone(),
+        listed_backups: resolved.listed.take(),
     };
     let started = Instant::now();
     let mut upload_error = None;
     let pending = loop {
         let destination = destination::for_run(stack, dir, how.strict_snapshot, upload_error.clone());
-        let pending = cluster
-            .plan_to_apply(&loaded, intent.clone(), caller(destination.clone()), approval.as_ref())
-            .await;
+        let caller = caller(destination.clone(), &mut resolved);
+        let pending =
+            cluster.plan_to_apply(&loaded, resolved.intent.clone(), caller, approval.as_ref()).await;
         let pending = pending.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, desired, observed } = &pending.planned;
+        if plan.once.is_waiting && saved.is_none() && !resolved.intent.is_from_table {
+            let table =
+                snapshots::resolve_table(&arguments.intents, &loaded, dir, Some(global), output).await;
+            resolved = table.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
+            continue;
+        }
         // Test the bucket now, because a `destroy` disconnects the clients before it saves the snapshot.
         if plan.is_applicable()
             && destination.must_upload_from_here(plan, desired, observed)
@@ -186,6 +193,7 @@ async fn plan_and_apply(
         lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
         is_file_from_journal,
         commit: if is_file_from_journal { None } else { git::commit_of(&loaded) },
+        pipeline: pipeline::from_environment(how.reviewer.clone()),
         person: stop_source::move_prompt_handler(ready.planned(), arguments.stop_source.clone(), output)?,
     };
     // The live progress display would overwrite the prompts of a move.
@@ -270,6 +278,7 @@ fn print_and_validate_plan(
     }
     let mut text = render::plan(plan, view_without_hints(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
+        && plan.once.operations.is_empty()
         && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
         let advice = commands::for_stack(loaded, global).complete_advice_commands(advice, planned.found(now));

@@ -16,9 +16,9 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
     for file in &files {
         digests.push(
             reviews
-                .approved_digest(std::slice::from_ref(file), output)
+                .find_approval(std::slice::from_ref(file), output)
                 .await?
-                .map(|digest| format!("{digest}\n")),
+                .map(|approval| format!("{}\n", approval.digest)),
         );
     }
     // Print no digest unless every file is approved, so that the caller applies all of the files or none.

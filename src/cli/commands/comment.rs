@@ -1,5 +1,6 @@
 //! The `comment` command, which posts saved plans on a pull request.
 
+use super::plan::has_work;
 use std::{fmt::Display, fs::File, io, path::Path};
 
 use jiff::Timestamp;
@@ -191,7 +192,7 @@ impl Task<'_> {
         let Body { text, .. } = self.render_comment_body(parts, name, limit);
         let marker = Marker::read(&text)?;
         let is_worth_posting = parts.iter().any(|part| match part.state {
-            State::Planned => part.saved.stored_plan().is_none_or(|stored| !stored.plan.is_empty()),
+            State::Planned => part.saved.stored_plan().is_none_or(|stored| has_work(&stored.plan, None)),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
         });

@@ -90,6 +90,10 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         out: arguments.out.clone().map(out),
         is_untrusted: arguments.untrusted,
         hints: !crate::cli::is_automated(),
+        offers_token: crate::cli::is_automated()
+            || only.is_none()
+            || arguments.out.is_some()
+            || arguments.printed.format() != Format::Text,
         ..PlanOptions::for_live_cluster(&intents, arguments.parallelism, global)
     };
     match (only, intents.single_stack_flag()) {
@@ -143,7 +147,7 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
 /// Returns true if `apply` has anything to do. An empty plan can still have work: if a run was interrupted after its
 /// last step took effect, `apply` must record that run as finished.
 pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
-    !plan.is_empty() || unfinished.is_some()
+    !plan.is_empty() || unfinished.is_some() || !plan.once.operations.is_empty()
 }
 
 /// Returns the exit code for a plan. `if_applicable` is the code for a plan that can be applied: `Exit::Success`,

@@ -5,7 +5,6 @@ use std::{io, path::Path};
 
 use super::{
     recording,
-    snapshots::{Reads, with_reader_pod},
     stacks::{self, Reported},
 };
 use crate::{
@@ -16,12 +15,7 @@ use crate::{
     },
     clients::{input, kubernetes::Reader},
     desired::Names,
-    engine::{
-        handle::Handle,
-        observe::{Planned, Purpose},
-        stack_file::StackFile,
-    },
-    plan::{Caller, Intent, helm},
+    engine::{handle::Handle, stack_file::StackFile},
     stack::helm::{Allow, Presence, RENDERED, Release},
     value::{
         limit,
@@ -73,56 +67,27 @@ pub async fn read_from_stdin(
         release.after(last.as_deref(), presence)
     } else {
         let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
-        let completed = complete_from_cluster(release, Purpose::Preview, &cluster, global).await;
+        let completed = complete_from_cluster(release, &cluster).await;
         completed.map_err(|reason| output.error(reason, None))?.0
     };
     if let Some(settings) = &release.settings {
-        settings.granted.iter().chain([&settings.allow]).for_each(|allowed| add_allowances(intents, allowed));
+        add_allowances(intents, &settings.allow);
     }
     stacks::parse_and_report(&file, &release.text(), &mut Reported::default(), output)
         .map_err(|_| Exit::Error)
 }
 
-/// Fills in the settings that carry over from the last run. Adds the allowances granted by `tool.allow.once`. Also
-/// returns the text of the last applied stack file.
+/// Fills in the settings that carry over from the last run. Also returns the text of the last applied stack file.
 pub async fn complete_from_cluster(
     release: Release,
-    purpose: Purpose,
     cluster: &Handle,
-    global: &Global,
 ) -> Result<(Release, Option<String>), Message> {
     let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
     let StackState { last_file, is_running } =
         read_stack_state(&cluster.reader(), &Names::with_default_settings(&name, &namespace)).await?;
     let presence = if is_running { Presence::Running } else { Presence::Absent };
-    let mut release = release.after(last_file.as_deref(), presence);
-    let loaded = StackFile::of(RENDERED, &release.text());
-    if let Some(settings) = &mut release.settings
-        && !settings.allow.once.is_empty()
-        && let Ok(loaded) = loaded
-    {
-        let planned = plan(&loaded, purpose, &Caller::default(), cluster, global).await?;
-        settings.granted = helm::allowances_granted_by_token(
-            &settings.allow.once,
-            &loaded.checked.stack,
-            &planned.plan,
-            &planned.observed.live,
-        );
-    }
+    let release = release.after(last_file.as_deref(), presence);
     Ok((release, last_file))
-}
-
-/// Plans a release's stack file. A plan for a run may start a pod to read the backups, as the run itself does.
-pub async fn plan(
-    loaded: &StackFile,
-    purpose: Purpose,
-    caller: &Caller,
-    cluster: &Handle,
-    global: &Global,
-) -> Result<Planned, Message> {
-    let intent = Intent::default();
-    let planned = cluster.plan_for(purpose, loaded, &intent, caller);
-    with_reader_pod(loaded, global, Reads::Names, planned).await.map_err(|error| error.message())
 }
 
 struct StackState {
@@ -149,7 +114,7 @@ async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, 
 }
 
 /// Adds allowances as if they had been passed on the command line.
-pub fn add_allowances(intents: &mut Intents, allow: &Allow) {
+fn add_allowances(intents: &mut Intents, allow: &Allow) {
     let allowed = &mut intents.allowed;
     allowed.deletion.allow_data_loss.extend(allow.data_loss.iter().cloned());
     allowed
@@ -157,5 +122,4 @@ pub fn add_allowances(intents: &mut Intents, allow: &Allow) {
         .allow_delete
         .extend(allow.delete.iter().filter_map(|object| object.parse::<crate::value::object::Named>().ok()));
     allowed.allow_downtime |= allow.downtime;
-    allowed.allow_rollback |= allow.empty_cluster;
 }

@@ -128,6 +128,28 @@ pub async fn resolve_restore(
     Ok(Resolved { intent, warnings: finder.notes, listed: finder.listed })
 }
 
+/// Like [`resolve_restore`], for the operations in the stack file's `[once]` table. `flags` only supply options.
+pub async fn resolve_table(
+    flags: &Intents,
+    loaded: &StackFile,
+    snapshot_dir: Option<&Path>,
+    global: Option<&Global>,
+    output: &Output,
+) -> Result<Resolved, restore_arg::Error> {
+    let once = &loaded.checked.once;
+    let intent = flags.unresolved_intent().with_operations(once.intent.clone());
+    let Some(data) = once.data_to_restore() else { return Ok(Resolved { intent, ..Resolved::default() }) };
+    let data = Data::in_store(data).map_err(restore_arg::Error::Invalid)?;
+    let restore = Intents { restore: Some(RestoreArg::Data(data)), ..Intents::default() };
+    let found = resolve_restore(&restore, loaded, snapshot_dir, global, output).await?;
+    let Intent { restore, copied_from, .. } = found.intent;
+    Ok(Resolved {
+        intent: Intent { restore, copied_from, ..intent },
+        warnings: found.warnings,
+        listed: found.listed,
+    })
+}
+
 /// Tells the finder what it needs to know from the journal in order to locate `data`.
 pub async fn add_journal_facts(
     finder: &mut Finder<'_>,

@@ -88,6 +88,10 @@ pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output)
             "Nothing was changed: ",
             message!("{warning}. To start empty anyway, add {flags}", warning = warning.message, flags),
         ),
+        None if plan.once.needed.is_some() => (
+            "Nothing was changed. ",
+            message!("To allow it, use the token above, or apply this stack by itself with {flags}", flags),
+        ),
         None => ("Nothing was changed. ", message!("To allow it, add {flags}", flags)),
     };
     output.say_wrapped(&output.progress.bad(start), 2, advice);

@@ -120,6 +120,7 @@ impl<'a> Locked<'a> {
             tool_version: env!("CARGO_PKG_VERSION").to_owned(),
             stack: approved.file.text.clone(),
             commit: settings.commit.clone(),
+            pipeline: settings.pipeline.clone(),
             step_timeout,
         };
         Ok(Locked { handle, approved, settings, options, world })

@@ -126,6 +126,7 @@ impl Fake {
             tool_version: "1".into(),
             stack: String::new(),
             commit: None,
+            pipeline: Default::default(),
             step_timeout: Duration::from_secs(120),
         };
         let stop = StopSignal::default();

@@ -86,11 +86,18 @@ impl<W: World> Run<'_, W> {
             summary,
             audit: self.build_audit_record(plan).await,
             effects: crate::report::effects(plan, self.journal.run.as_ref(), stack),
+            pipeline: self.options.pipeline.clone(),
+            token: plan.once.spent.clone(),
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
             unknown: UnknownFields::new(),
         };
+        if let Some(token) =
+            run.token.as_ref().filter(|token| !self.journal.spent_tables.contains(&token.table))
+        {
+            self.journal.spent_tables.push(token.table.clone());
+        }
         self.journal.helm_upgrade = helm::rollback::last_upgrade(&self.journal, &run);
         if let Some(backups) = &plan.backups {
             self.journal.backups = Some(backups.record_at(run.started_at));
@@ -130,6 +137,7 @@ impl<W: World> Run<'_, W> {
             finished_at: Some(now),
             summary: "rollback of the pod template, because a member could not start".to_owned(),
             audit: Some(Audit { kubernetes_user, commit: None, changed }),
+            pipeline: self.options.pipeline.clone(),
             steps: StepCount { all: 1, done: 1 },
             stack: plan.stack.clone(),
             ..journal::RunRecord::started(plan.record.failure.as_ref().map_or(now, |failure| failure.at))

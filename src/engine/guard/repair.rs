@@ -173,6 +173,7 @@ fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
         tool_version: env!("CARGO_PKG_VERSION").to_owned(),
         stack: journal.run.as_ref().map_or_default(|run| run.stack.clone()),
         commit: None,
+        pipeline: Default::default(),
         step_timeout: STEP_TIMEOUT,
     }
 }

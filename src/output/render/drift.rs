@@ -60,7 +60,12 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
     for reason in &drift.failed_reads {
         text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
     }
-    let line = format!("Drift: {}. `plan` shows what `apply` would do about it.", format_totals(drift));
+    let totals = format_totals(drift);
+    let line = if (Drift { renewals: Default::default(), ..drift.clone() }).is_none() {
+        format!("Renewal due: nobody has changed the stack, but it has {totals}. Run `apply`.")
+    } else {
+        format!("Drift: {totals}. `plan` shows what `apply` would do about it.")
+    };
     text + "\n" + &style.line("", 0, &line)
 }
 

@@ -48,7 +48,9 @@ fn render_run(run: &Entry, style: Style) -> String {
     let mut text = format!("{}\n", style.join(2, &first));
     let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
     let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));
-    let origin = run.audit.iter().flat_map(describe_origin);
+    let approver = run.pipeline.approver.iter().map(|approver| format!("approved by: {approver}"));
+    let job = run.pipeline.job.iter().map(|job| format!("job: {job}"));
+    let origin = run.audit.iter().flat_map(describe_origin).chain(approver).chain(job);
     for line in [format!("by {who}, etcdctl-stack {tool_version}")].into_iter().chain(origin).chain(proofs) {
         text += &style.line("  ", 4, &line);
     }

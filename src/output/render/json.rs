@@ -67,6 +67,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         summary: Some(summary(plan, &deleted)),
         end: plan.resolved_intent.end,
         goes_on_with: unfinished.cloned(),
+        needs_token: plan.once.needed.as_ref().map(|needed| needed.token.clone()),
         resource_changes: change::list_resource_changes(plan, &deleted),
         access_changes: plan.access.iter().map(access::change).collect(),
         key_changes: plan.keys.clone(),

@@ -19,6 +19,7 @@ use crate::{
     plan::{
         self, Against, Allowances, Check, CheckKind, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning,
     },
+    plan::{Grants, helm::is_helm_release_file},
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},
@@ -106,7 +107,7 @@ pub fn incomplete_plan_warning(plan: &Plan) -> Option<String> {
 
 /// Renders a plan for the terminal.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
-    let sections = if plan.is_empty() && plan.failed_reads.is_empty() {
+    let sections = if plan.is_empty() && plan.failed_reads.is_empty() && plan.once.operations.is_empty() {
         let unmanaged = (view.detail >= Detail::Listed)
             .then(|| access(plan, style) + &foreign_fields_section(plan, style));
         vec![
@@ -358,7 +359,7 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
             false => format!("for {reasons}. Nothing was changed."),
             true => format!("for {reasons}. The namespace was created; nothing else was changed."),
         };
-        return style.line(&style.bad("Blocked "), 0, &line);
+        return style.line(&style.bad("Blocked "), 0, &line) + &needed_table(plan, view, style);
     }
     let totals = style.wrap("Plan: ", 0, in_numbers(plan));
     let mut text = format!("{}\n", style.paint_lines(&totals, Ansi::new().bold()));
@@ -371,8 +372,19 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
         let [when, what] = follow_up_notice(plan);
         text += &style.line(&style.mind(when), 0, what);
     }
-    for flag in view.about.permissions.missing(plan).flags() {
+    if !plan.once.operations.is_empty() {
+        text += &style.line("Once: ", 2, plan.once.operations.join(", "));
+    }
+    let allowed = Grants(plan.grants().0.into_iter().filter(|grant| plan.once.gives(grant)).collect());
+    for flag in allowed.flags() {
+        text += &style.line("The token gives: ", 2, &flag);
+    }
+    let missing = view.about.permissions.missing(plan);
+    for flag in missing.flags() {
         text += &style.line(&style.bad("Needs: "), 2, &flag);
+    }
+    if !missing.is_empty() {
+        text += &needed_table(plan, view, style);
     }
     if let (Some(digest), Some(hint)) = (&plan.digest, view.hint) {
         let _infallible = writeln!(text, "\n{}", apply_hint(plan, digest, hint));
@@ -380,9 +392,20 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     text
 }
 
+/// Renders the `[once]` table that would allow the plan. It is never wrapped, so that it can be copied. The plan of a
+/// Helm release has a warning with the `--set` flag instead.
+fn needed_table(plan: &Plan, view: View<'_>, style: Style) -> String {
+    let Some(needed) = plan.once.needed.as_ref().filter(|_| !is_helm_release_file(view.about.file)) else {
+        return String::new();
+    };
+    let impact = if plan.is_applicable() { String::new() } else { style.line("", 0, summarize_impact(plan)) };
+    let table = String::from_iter(needed.toml.lines().map(|line| format!("  {}\n", escaped(line))));
+    format!("{impact}\n{}\n{table}", style.line("", 0, needed.introduction(plan)))
+}
+
 /// Formats the suggested apply command. It is never wrapped, so that it can be copied.
 fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
-    let needed = plan.grants().flags();
+    let needed = plan.flags_to_pass();
     let command = match hint {
         Hint::Saved { target } => Command::tool("apply").quoted_args(needed).with_target(target),
         Hint::File { whole_digest, target, flags } => {

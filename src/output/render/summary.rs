@@ -66,6 +66,13 @@ fn summarize_plan(plan: &Result<&Plan, Message>, allowances: &Allowances) -> Mes
     let backups = if plan.shortens_retention() { "; deletes backups" } else { "" };
     match reasons.as_slice() {
         [] if plan.is_empty() => message!("no changes"),
+        [] if !missing.is_empty() && plan.replaces_lost_cluster() => message!(
+            "the stack seems to be lost: restore it with `--restore` or `once.restore`. Otherwise, clients get an \
+             EMPTY cluster"
+        ),
+        [] if !missing.is_empty() && plan.once.needed.is_some() => {
+            format!("needs a token or {}: {}{backups}", missing.join(" "), in_numbers(plan)).into()
+        }
         [] if !missing.is_empty() => {
             format!("needs {}: {}{backups}", missing.join(" "), in_numbers(plan)).into()
         }

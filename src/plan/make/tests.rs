@@ -6,11 +6,10 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        CheckKind, CheckOutcome, Cost, Draft, Ending, Intent, Plan, PlanInputs, Step, WarningCode,
-        action_hashes, adjust_to_live, has_settings_of, helm, plan, predict, reads, removed,
+        CheckKind, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
+        adjust_to_live, has_settings_of, plan, predict, reads, removed,
     },
     quickstart,
-    value::canonical::sha256,
     world::observed::{Budget, Fetched, Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
@@ -138,75 +137,6 @@ fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
     assert_eq!((plan.is_empty(), plan.failed_reads.len(), plan.warnings.len()), (true, 0, 1), "{plan:?}");
     let later_rounds = reads::missing_reads(&plan, intent, desired, observed, &reads::Reads::new());
     assert_eq!(later_rounds, reads::Reads::new());
-}
-
-#[test]
-fn helm_token_for_ending_the_backups_says_so_and_works_only_once() {
-    let mut scene = edited(&keeping(28), "");
-    let allow = |scene: &Scene| {
-        helm::required_helm_allowances(&scene.desired.stack, &scene.plan(), &scene.observed.live).unwrap()
-    };
-    let first = allow(&scene);
-    assert_eq!(first.delete, ["Safeguard/backup-encryption", "Safeguard/backups"]);
-    let message = helm::how_to_allow(&first, "");
-    assert!(message.contains("ends automatic backups") && !message.contains("Safeguard"), "{message}");
-
-    // The backups were ended and brought back.
-    let cron_job = scene.observed.live.objects.get_mut(&scene.desired.names.backup());
-    let Some(Lookup::Found(cron_job)) = cron_job else { panic!("the stack has a CronJob") };
-    cron_job.body["metadata"]["generation"] = json!(3);
-    assert_ne!(allow(&scene).once, first.once);
-}
-
-#[test]
-fn helm_token_also_approves_a_plan_that_needs_fewer_safeguards_but_not_more() {
-    let mut scene = edited(&keeping(28).replace("encrypt_to", "#"), &keeping(28));
-    scene.observed.live.backup_keys = Fetched::Failed("forbidden".to_owned());
-    let mut more = scene.plan().into_draft();
-    more.steps[0].costs.push(Cost::Downtime { member: "quickstart-0".to_owned() });
-    let mut fewer = more.clone();
-    for step in &mut fewer.steps {
-        step.costs.retain(|cost| matches!(cost, Cost::Downtime { .. }));
-    }
-    let stack = &scene.desired.stack;
-    let live = &scene.observed.live;
-    let approves = |printed: &Draft, run: &Draft| {
-        let token = helm::required_helm_allowances(stack, printed, live).unwrap().once;
-        helm::allowances_granted_by_token(&token, stack, run, live).map(|allow| allow.delete.len())
-    };
-    assert_eq!(
-        [approves(&more, &more), approves(&more, &fewer), approves(&fewer, &more)],
-        [Some(1), Some(0), None]
-    );
-}
-
-#[test]
-fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
-    let mut scene = Scene::new("");
-    let Lookup::Found(journal) = &mut scene.observed.live.journal else {
-        panic!("the recording has a journal")
-    };
-    let run = journal.run.as_mut().unwrap();
-    let header = r#"{"granted":{"downtime":true,"once":"downtime-1"}}"#;
-    run.stack = format!("# Applied by the Helm release shop.\n# {header}\n{}", quickstart::stack_file(""));
-    run.finished_at = None;
-    run.digest = sha256(&json!(["rollback", "failed"]));
-    let is_granted = |scene: &Scene| {
-        let live = &scene.observed.live;
-        helm::allowances_granted_by_token("downtime-1", &quickstart::desired("").stack, &scene.plan(), live)
-            .is_some()
-    };
-    assert!(is_granted(&scene), "an interrupted run keeps its token");
-
-    let failed = json!({
-        "digest": "failed", "who": "job", "tool_version": "0.1.0", "started_at": Timestamp::UNIX_EPOCH,
-        "summary": "", "steps": { "all": 4, "done": 1 },
-    });
-    let Lookup::Found(journal) = &mut scene.observed.live.journal else {
-        panic!("the recording has a journal")
-    };
-    journal.history.insert(0, serde_json::from_value(failed).unwrap());
-    assert!(!is_granted(&scene));
 }
 
 #[test]

@@ -27,10 +27,23 @@ impl FromIterator<Flag> for Allowances {
     }
 }
 
+impl Draft {
+    /// Returns the `--allow` flags that a command needs in order to apply this plan.
+    pub fn flags_to_pass(&self) -> Vec<String> {
+        Allowances::default().missing(self).flags()
+    }
+}
+
 impl Allowances {
-    /// Returns the grants that the plan needs but the user has not given.
+    /// Returns the grants that the plan needs, and that neither the user nor the stack file's token has given.
     pub fn missing(&self, plan: &Draft) -> Grants {
-        Grants(plan.grants().0.into_iter().filter(|grant| !self.gives(grant)).collect())
+        Grants(
+            plan.grants()
+                .0
+                .into_iter()
+                .filter(|grant| !self.gives(grant) && !plan.once.gives(grant))
+                .collect(),
+        )
     }
 
     fn gives(&self, grant: &Grant) -> bool {

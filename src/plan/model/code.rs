@@ -90,6 +90,7 @@ codes! {
     StatefulSetGone: "plan::stateful_set_gone",
     StorageClass: "plan::storage_class",
     UnknownMemberLeads: "plan::stranger_leads",
+    Once: "plan::once",
     TemplateFailed: "plan::template_failed",
     ToleratedField: "plan::tolerated_field",
     TwoClusters: "plan::two_clusters",

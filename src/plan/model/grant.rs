@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// One effect that needs consent. Each grant has a flag, a sentence and a binding.
+/// One effect that needs consent. Each grant has a flag and a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Grant {
     /// The data of this PVC is deleted.
@@ -43,25 +43,6 @@ pub enum Flag {
     Downtime,
     /// `--allow-rollback`.
     Rollback,
-}
-
-/// The live state that Helm's token for a grant is derived from. Using the grant changes that state, so the token
-/// works only once.
-pub(crate) enum Binding<'a> {
-    /// The UID of this PVC.
-    Pvc(&'a str),
-    /// The UID of this pod.
-    Pod(&'a str),
-    /// The UID of this object.
-    Object(&'a Named),
-    /// The serial numbers of this client's certificates that the plan revokes.
-    Client(&'a str),
-    /// The UID and generation of each CronJob and NetworkPolicy.
-    Settings,
-    /// Like `Settings`, and the UID of each pod.
-    SettingsAndPods,
-    /// The namespace's UID and the newest backup.
-    Loss,
 }
 
 impl Grant {
@@ -95,29 +76,6 @@ impl Grant {
             Grant::Rollback => "clients may see older data".to_owned(),
             Grant::EmptyCluster => "clients get an empty cluster".to_owned(),
         }
-    }
-
-    /// Returns what Helm's token is bound to, or `None` if no token can give this grant.
-    pub(crate) fn binding(&self) -> Option<Binding<'_>> {
-        Some(match self {
-            Grant::DataLoss(pvc) | Grant::DataAtRisk(pvc) => Binding::Pvc(pvc),
-            Grant::Delete(Named { kind: Kind::Client, name }) => Binding::Client(name),
-            Grant::Delete(object) => Binding::Object(object),
-            // Enabling auth restarts every member, and so does dropping the revocation list.
-            Grant::GiveUp(Safeguard::Auth | Safeguard::AuthUsers | Safeguard::Revocations) => {
-                Binding::SettingsAndPods
-            }
-            Grant::GiveUp(
-                Safeguard::BackupEncryption
-                | Safeguard::BackupHistory
-                | Safeguard::BackupKeyCheck
-                | Safeguard::Backups
-                | Safeguard::NetworkPolicy,
-            ) => Binding::Settings,
-            Grant::Downtime(member) => Binding::Pod(member),
-            Grant::Rollback => return None,
-            Grant::EmptyCluster => Binding::Loss,
-        })
     }
 }
 

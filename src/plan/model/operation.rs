@@ -230,8 +230,11 @@ impl Operation {
 
 impl Intent {
     /// Returns the shell-quoted flags that reproduce this intent. `end` is left out, because `destroy` and
-    /// `release` are subcommands.
+    /// `release` are subcommands. So are the operations that the stack file requests itself.
     pub(crate) fn flags(&self) -> Vec<String> {
+        if self.is_from_table {
+            return self.with_operations(Intent::default()).flags();
+        }
         let Intent { delete, skip_snapshot, stop_first, abandon, verify, .. } = self;
         let mut flags = self.operation_flags();
         // etcd users and roles, and held backups, need no `--delete`. The plan asks for `--allow-delete` instead.
@@ -316,7 +319,7 @@ mod tests {
         let fields = names!(
             replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore,
             prefix, overwrite, planned_at, adopt_restored;
-            copied_from, show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, postpones_rebuild, scope
+            copied_from, show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, is_from_table, postpones_rebuild, scope
         );
         // `--recover` and `--move-in` are values of `restore`.
         let rows = OPERATIONS
@@ -324,5 +327,29 @@ mod tests {
             .map(|operation| operation.name.trim_end_matches("_ca"))
             .filter(|name| !["recover", "move_in"].contains(name));
         assert_eq!(fields, rows.collect());
+    }
+
+    #[test]
+    fn each_key_of_the_once_table_requests_the_flag_with_its_name() {
+        let values = [
+            ("replace", "['a-1']", "--replace a-1"),
+            ("restart", "true", "--restart"),
+            ("rotate_ca", "['peer']", "--rotate-ca peer"),
+            ("retire_ca", "'client'", "--retire-ca client"),
+            ("remove", "['b31c']", "--remove b31c"),
+            ("take", "['Service/a:spec.type@helm']", "--take Service/a:spec.type@helm"),
+            ("maintain", "true", "--maintain"),
+            ("restore", "'s3://b/a.db@7'", "--restore s3://b/a.db@7"),
+            ("recover", "true", "--recover"),
+            ("abandon", "true", "--abandon"),
+        ];
+        for (key, value, flag) in values {
+            let text = format!(
+                "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://b'\n[once]\n{key} = {value}"
+            );
+            let once = crate::stack::parse_and_check("a.toml", &text).unwrap().once;
+            assert_eq!(Vec::from_iter(once.operations.keys()), [key]);
+            assert_eq!(Intent { is_from_table: false, ..once.intent }.flags(), [flag]);
+        }
     }
 }

@@ -461,6 +461,8 @@ warning_codes! {
         /// Which empty volumes the guard repairs.
         GuardEmptyVolumeLimit: Informs,
         HelmGlobalIgnored: Informs,
+        /// The `[once]` table was left in the file when the stack was lost.
+        TokenOfOtherInstall: Informs,
         /// The previous Helm release can no longer be upgraded with etcd.
         HelmUpgradeRefused: FailsVisibly,
         JoinsPostponed: Informs,

@@ -21,7 +21,6 @@ use crate::{
     world::{
         observed::{
             Live, Observed,
-            journal::RunRecord,
             template_record::{FailedTemplate, HelmRevision, TemplateRecord, Trial},
         },
         roster::Roster,
@@ -101,12 +100,6 @@ fn rollback_digest(failed_run: &str) -> String {
 
 fn template_hash(desired: &Desired) -> String {
     sha256(template(&desired.stateful_set))
-}
-
-/// Whether this run is a rollback.
-pub(crate) fn is_rollback(run: &RunRecord, live: &Live) -> bool {
-    let history = live.journal.found().into_iter().flat_map(|journal| &journal.history);
-    history.take(1).any(|failed| rollback_digest(&failed.digest) == run.digest)
 }
 
 /// Whether the journal's unfinished run is a rollback that has restored the template. Earlier releases recorded a

@@ -138,9 +138,11 @@ pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
                 continue;
             }
             Err(why) => {
+                let index = desired.stack.tls.users.iter().position(|other| other.name == user.name);
+                let key = format!("tls.users[{}]", index.unwrap_or_default());
                 plan.blocked.push(
                     Blocked::because(Code::CopyRefused, why, unwritable_secret_help(desired, live, &binding))
-                        .with_stack_key("tls.users"),
+                        .with_stack_key(&key),
                 );
                 continue;
             }
@@ -172,7 +174,7 @@ pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
                 None => first.push(Step::new(binding.describe(Binds::Values), actions)),
             }
         }
-        plan.warnings.extend(guard_permission_warning(desired, live, &binding));
+        plan.warnings.extend(guard_permission_warning(desired, live, &binding, &bound));
         if insert_after_issuing(plan, &binding, due) || needs_separate_write {
             let password = if generates && !bound.has_password {
                 ", generated password"
@@ -393,7 +395,8 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
         }
         _ => message!(
             "the owner of that namespace can grant access to just this Secret with {create}, {grant}, where \
-             USER is the user who runs this tool",
+             USER is the user who runs this tool. Repeat `--user` for each such user. A pipeline has two: \
+             `system:serviceaccount:etcdctl-stack:planner` and `system:serviceaccount:etcdctl-stack:deployer`",
             create = kubectl.args(["create", "secret", "generic", name]),
             grant = rbac_commands(desired, binding, &["--user=USER"])
         ),
@@ -401,10 +404,16 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
 }
 
 /// Warns that the guard needs permission to update a copied Secret. Planning only tests the current user's
-/// permissions, so the warning appears once, when the copy or the guard is created.
-fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -> Option<Warning> {
-    let is_new =
-        !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
+/// permissions, so the warning appears once, when the copy is created or gets a guard. Whoever has prepared a Secret for
+/// this tool has had advice that includes the guard. If the guard still lacks the permission, `status` says so.
+fn guard_permission_warning(
+    desired: &Desired,
+    live: &Live,
+    binding: &Binding,
+    bound: &Bound,
+) -> Option<Warning> {
+    let is_new = !bound.exists
+        || was_written(binding, live) && live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.targets_secret_copy() && is_new).then(|| {
         WarningCode::GuardNeedsBindingPermission.warning(message!(
             "the guard needs permission to renew `{key}`: if you have not granted it yet, run {grant}",

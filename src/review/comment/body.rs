@@ -74,7 +74,9 @@ fn shorten_marker(marker: &mut Marker, limit: Limit) -> bool {
 }
 
 fn has_changes(saved: &PlanFile) -> bool {
-    saved.stored_plan().is_some_and(|stored| !stored.plan.is_empty() || stored.unfinished.is_some())
+    saved.stored_plan().is_some_and(|stored| {
+        !stored.plan.is_empty() || stored.unfinished.is_some() || !stored.plan.once.operations.is_empty()
+    })
 }
 
 fn unapprovable_plans_warning(plans: usize) -> String {

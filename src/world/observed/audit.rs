@@ -31,6 +31,23 @@ pub struct Commit {
     pub has_uncommitted_changes: bool,
 }
 
+/// What a CI system says about a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Pipeline {
+    /// Who approved the plan.
+    pub approver: Option<String>,
+    /// The address of the job.
+    pub job: Option<String>,
+}
+
+impl Pipeline {
+    /// Whether there is nothing to record.
+    pub fn is_unknown(&self) -> bool {
+        *self == Pipeline::default()
+    }
+}
+
 /// The names of everything that a run changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

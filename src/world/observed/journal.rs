@@ -35,6 +35,7 @@ mod format;
 mod resolved_intent;
 mod run;
 mod safeguards;
+mod token;
 
 pub use access::{Access, Accounts, StoredCas, Upload};
 pub use accounts::{Account, AccountRecord, AuthRecord};
@@ -42,6 +43,7 @@ pub use format::{FORMAT_VERSION, UnknownFields, Unreadable};
 pub use resolved_intent::{Adopted, Replaced, ResolvedIntent, RestoreSource, Restored};
 pub use run::{PastRun, RunRecord, Snapshot, StepCount};
 pub use safeguards::{BackupRecord, HelmUpgrade};
+pub use token::SpentToken;
 
 /// The journal of one stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,6 +127,9 @@ pub struct Journal {
     /// The last upgrade of the Helm release, unless a run has since applied a file that is not from Helm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub helm_upgrade: Option<HelmUpgrade>,
+    /// The [hash](SpentToken::table) of every `[once]` table that has been spent, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub spent_tables: Vec<String>,
     /// The fields that a newer version has added.
     #[serde(flatten)]
     pub unknown: UnknownFields,

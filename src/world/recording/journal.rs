@@ -66,6 +66,7 @@ impl Past {
                         snapshot,
                         stack,
                         audit: None,
+                        pipeline: Default::default(),
                         unknown: UnknownFields::new(),
                         resolved_intent,
                         ..run

@@ -112,6 +112,7 @@ impl User {
             tool_version: "test".into(),
             stack: self.file.clone(),
             commit: None,
+            pipeline: Default::default(),
             step_timeout: Duration::from_secs(self.step_timeout),
         };
         let mut events = Vec::new();

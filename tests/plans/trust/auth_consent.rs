@@ -89,14 +89,6 @@ fn only_a_prompt_helm_rollback_to_the_settings_before_the_upgrade_needs_no_token
 }
 
 #[test]
-fn helm_token_does_not_disable_auth_a_second_time() {
-    let mut world = after(NO_AUTH);
-    let first = helm_token(&world);
-    world.pods().iter_mut().for_each(|pod| pod.uid.push_str(" after auth was enabled again"));
-    assert_ne!(helm_token(&world), first);
-}
-
-#[test]
 fn enabling_auth_again_recreates_the_users_of_the_stack() {
     let mut world = after(ORDERS);
     there(&mut world).enabled = false;

@@ -81,6 +81,7 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
         step_timeout: Duration::from_secs(300),
         lock_timeout: Duration::ZERO,
         commit: None,
+        pipeline: Default::default(),
         is_file_from_journal: false,
         person: None,
     };

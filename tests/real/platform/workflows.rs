@@ -10,7 +10,7 @@ use crate::{
         identities::Identity,
         kubernetes::{Place, says, skip_unless_may_break, wait_until},
         production::{edited, filled_in},
-        s3::{self, KEYS, SECRET, store_keys},
+        s3::{self, IMAGE, KEYS, SECRET, store_keys},
     },
     objects::monitoring::kinds,
 };
@@ -174,4 +174,46 @@ fn snapshots(bucket: &s3::Server) -> Vec<String> {
         .map(|file| file.file_name().to_string_lossy().into_owned())
         .filter(|name| name.ends_with(".db.zst"))
         .collect()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_pull_request_replaces_a_member_with_the_token_from_its_first_comment() {
+    skip_unless_may_break!("act");
+    let bucket = s3::server();
+    let backup = format!(
+        "[backup]\nbucket = 's3://backups'\nendpoint = 'http://{}'\nimage = '{IMAGE}'\nsecret = 'bucket'\n",
+        bucket.address
+    );
+    let place = s3::place_with_keys("orders", &format!("{}{backup}", members(3)));
+    s3::with_keys(&place, "apply", &["--auto-approve"]).expect(0);
+    let planner = Identity::beside(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);
+    let deployer = Identity::beside(&place, "deployer", &["apply.yaml"]);
+    let repository = Repository::new();
+    let file = fs::read_to_string(&place.file).expect("a stack file");
+    repository.commit(&[(STACK, &file)]);
+
+    let request = repository.open_pull_request(&[(STACK, &format!("{file}[once]\nrestore = 'latest'\n"))]);
+    request.plan(&planner).expect(1);
+    request.comment_says(&["does not read backups"]);
+
+    let request =
+        repository.open_pull_request(&[(STACK, &format!("{file}[once]\nreplace = ['orders-1']\n"))]);
+    request.plan(&planner).expect(1);
+    let comment = request.comment_says(&["**blocked**", "data-orders-1"]);
+    println!("{comment}");
+    let table = comment.split("~~~toml\n").nth(1).and_then(|rest| rest.split("~~~").next()).expect("a table");
+
+    let request = repository.open_pull_request(&[(STACK, &format!("{file}{table}"))]);
+    request.plan(&planner).expect(0);
+    println!("{}", request.comment_says(&["The token in `[once]` allows this"]));
+    let pvc = place.uid("pvc", "data-orders-1");
+    request.approve();
+    request.merge();
+    request.apply(&deployer).expect(0);
+    request.comment_says(&["### ✅ `orders`", "applied, "]);
+    assert_ne!(place.uid("pvc", "data-orders-1"), pvc);
+    let run = place.tool("history", &["--json"]).expect(0).json()["runs"][0].take();
+    assert_eq!(run["approver"], "bob");
+    assert!(run["job"].is_string() && run["audit"]["commit"]["id"].is_string(), "{run}");
 }

@@ -11,18 +11,15 @@ use crate::{
         exit::Exit,
         files::{
             applied, destination, release,
+            snapshots::{Reads, with_reader_pod},
             stacks::{self, Reported},
         },
         terminal::{commands, consent, output::Output},
     },
     clients::input,
-    engine::{
-        handle::Handle,
-        observe::{Planned, Purpose},
-        stack_file::StackFile,
-    },
+    engine::{handle::Handle, observe::Planned, stack_file::StackFile},
     output::render::when,
-    plan::{Caller, Help, backup_test, destination::Database, helm},
+    plan::{Caller, Help, Intent, backup_test, destination::Database, helm},
     report::{format_failed_reads, unfinished},
     stack::helm::{IN_JOBS, Release},
     value::{
@@ -53,13 +50,12 @@ pub async fn apply(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
-    let (release, last) = release::complete_from_cluster(rendered, Purpose::Run, &cluster, global)
+    let (release, last) = release::complete_from_cluster(rendered, &cluster)
         .await
         .map_err(|reason| output.error(reason, None))?;
     // Require the upload, because a local snapshot would be deleted with the Job's pod.
     arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
-    settings.granted.iter().for_each(|granted| release::add_allowances(&mut arguments.intents, granted));
     let (exit, reason) =
         match stacks::parse_and_report(IN_JOBS, &release.text(), &mut Reported::default(), output) {
             Err(findings) => {
@@ -156,7 +152,7 @@ async fn explain_failure(
         commands: Some(commands.clone()),
         ..Caller::default()
     };
-    let planned = match release::plan(loaded, Purpose::Run, &caller, cluster, global).await {
+    let planned = match plan_as_run(loaded, &caller, cluster, global).await {
         Ok(planned) => planned,
         Err(reason) => return reason.into(),
     };
@@ -191,12 +187,13 @@ async fn explain_failure(
             values
         ));
     }
-    if plan.is_applicable() && !given.missing(&plan).is_empty() {
-        reasons.extend(plan.lost_cluster_warning().map(|warning| warning.message.clone()));
+    if !given.missing(&plan).is_empty() || !plan.once.operations.is_empty() {
         reasons.extend(
-            helm::required_helm_allowances(&loaded.checked.stack, &plan, live)
-                .map(|allow| helm::how_to_allow(&allow, values).into()),
+            plan.lost_cluster_warning()
+                .filter(|_| plan.is_applicable())
+                .map(|warning| warning.message.clone()),
         );
+        reasons.extend(helm::how_to_allow(&plan, &loaded.text).map(Message::from));
     }
     if let Some(expected) = &arguments.how.expect {
         reasons
@@ -215,6 +212,23 @@ async fn explain_failure(
         ));
     }
     Refusal { reason: Message::join(reasons, "; "), offers_restore }
+}
+
+/// Plans as the Job's run does, which may start a pod to read the backups.
+async fn plan_as_run(
+    loaded: &StackFile,
+    caller: &Caller,
+    cluster: &Handle,
+    global: &Global,
+) -> Result<Planned, Message> {
+    let plan = async {
+        let planned = cluster.plan(loaded, &Intent::default(), caller).await?;
+        if planned.plan.once.is_waiting {
+            return cluster.plan(loaded, &loaded.checked.once.intent, caller).await;
+        }
+        Ok(planned)
+    };
+    with_reader_pod(loaded, global, Reads::Names, Box::pin(plan)).await.map_err(|error| error.message())
 }
 
 /// Destroys a stack, but only if the Helm release `name` created the stack and has since been uninstalled.

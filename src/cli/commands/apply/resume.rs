@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::{
     output::render,
-    plan::{Cost, Grant, Intent, Plan},
+    plan::{Allowances, Cost, Grant, Intent, Plan},
     report::{Outcome, Report},
 };
 
@@ -15,7 +15,7 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     // completed run has no remaining steps. Its `report.left` describes a new plan, so ignore it.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
     let is_pending = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
-    let mut grants = plan.grants();
+    let mut grants = Allowances::default().missing(plan);
     grants.0.retain(|grant| match grant.clone() {
         Grant::DataLoss(pvc) => is_pending(Cost::DataLoss { pvc }),
         Grant::DataAtRisk(pvc) => is_pending(Cost::EmptiedNode { pvc, in_bucket: false }),

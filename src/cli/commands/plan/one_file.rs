@@ -59,6 +59,16 @@ pub struct PlanOptions<'a> {
     pub is_untrusted: bool,
     /// Whether to suggest the next command.
     pub hints: bool,
+    /// See [`Caller::offers_token`].
+    pub offers_token: bool,
+}
+
+/// Where a plan's one-time operations come from.
+#[derive(Clone, Copy)]
+enum Request {
+    Flags,
+    /// The stack file's `[once]` table.
+    Table,
 }
 
 /// A stack file and its plan. The observed state is dropped to save memory, because there may be hundreds of
@@ -156,6 +166,7 @@ impl<'a> PlanOptions<'a> {
             out: None,
             is_untrusted: false,
             hints: false,
+            offers_token: true,
         }
     }
 
@@ -167,8 +178,27 @@ impl<'a> PlanOptions<'a> {
         output: &Output,
     ) -> Result<PlanOfFile<'e>, PlanError> {
         let loaded = entry.loaded.as_ref().map_err(|findings| PlanError::File(findings.clone()))?;
-        let work = Box::pin(self.plan_stack_file(entry, loaded, look, output));
-        if self.against.is_some() || self.intents.restore.is_none() {
+        let planned = self.plan_request(entry, loaded, Request::Flags, look, output).await?;
+        if !planned.outline().once.is_waiting {
+            return Ok(planned);
+        }
+        self.plan_request(entry, loaded, Request::Table, look, output).await
+    }
+
+    async fn plan_request<'e>(
+        &self,
+        entry: &'e Entry,
+        loaded: &'e StackFile,
+        request: Request,
+        look: &Look<'_>,
+        output: &Output,
+    ) -> Result<PlanOfFile<'e>, PlanError> {
+        let restores = match request {
+            Request::Flags => self.intents.restore.is_some(),
+            Request::Table => loaded.checked.once.data_to_restore().is_some(),
+        };
+        let work = Box::pin(self.plan_stack_file(entry, loaded, request, look, output));
+        if self.against.is_some() || !restores {
             return work.await;
         }
         snapshots::with_reader_pod(loaded, self.global, snapshots::Reads::Data, work).await
@@ -178,11 +208,15 @@ impl<'a> PlanOptions<'a> {
         &self,
         entry: &'e Entry,
         loaded: &'e StackFile,
+        request: Request,
         look: &Look<'_>,
         output: &Output,
     ) -> Result<PlanOfFile<'e>, PlanError> {
         let global = if self.against.is_none() { Some(self.global) } else { None };
-        let resolved = snapshots::resolve_restore(&self.intents, loaded, None, global, output).await;
+        let resolved = match request {
+            Request::Flags => snapshots::resolve_restore(&self.intents, loaded, None, global, output).await,
+            Request::Table => snapshots::resolve_table(&self.intents, loaded, None, global, output).await,
+        };
         let snapshots::Resolved { mut intent, warnings, listed } = resolved.map_err(|error| {
             snapshots::report_backup_not_found(&error, output);
             PlanError::File(vec![no_plan_diagnostic(error.to_string())])
@@ -193,6 +227,7 @@ impl<'a> PlanOptions<'a> {
             chart_pvc: None,
             commands: Some(commands.clone()),
             helm_allowances: loaded.is_from_helm_template().then(|| self.allowances.clone()),
+            offers_token: self.offers_token,
             warnings,
             listed_backups: listed,
         };
@@ -209,7 +244,11 @@ impl<'a> PlanOptions<'a> {
             }
         };
         intent.pin_key_revision(&planned.plan.resolved_intent);
-        let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
+        let advice = if self.format == Format::Text && !intent.is_from_table {
+            planned.advice(&intent, now)
+        } else {
+            None
+        };
         let found = planned.found(now);
         let live = &planned.observed.live;
         Ok(PlanOfFile {

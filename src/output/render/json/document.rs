@@ -59,6 +59,10 @@ pub struct Document {
     pub end: Option<Ending>,
     /// The interrupted run that this plan resumes.
     pub goes_on_with: Option<Unfinished>,
+    /// The value for `once.allow` that would give the plan its allowances. Omitted if the plan needs no token, or if
+    /// no token can allow it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub needs_token: Option<String>,
     /// Every object in the stack, plus the PVCs whose data is deleted. Unchanged objects have the action `no-op`.
     pub resource_changes: Vec<ResourceChange>,
     /// Always empty: a plan compares the cluster with the stack file, not with the last apply.

@@ -87,6 +87,17 @@ fn format_names(all: &[String]) -> String {
         .join(", ")
 }
 
+/// Renders an alert with the operations and the grants that the token in `[once]` allows. Empty without a valid token.
+pub fn token_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
+    let operations = plan.once.operations.iter().filter(|_| plan.once.spent.is_some());
+    let grants = plan.grants().0.into_iter().filter(|grant| plan.once.gives(grant));
+    let mut items = Vec::from_iter(operations.map(|line| code(&truncate_chars(line, 300))));
+    items.extend(grants.map(|grant| words(grant.sentence(plan))));
+    items.dedup();
+    let heading = (!items.is_empty()).then(|| "**The token in `[once]` allows this:**".to_owned());
+    alert(style, Severity::Caution, heading, &truncate_list(items, max_items))
+}
+
 /// Renders an alert about the plan's deletions, its downtime, and the step with the lowest fault tolerance.
 pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
     let needed = plan.grants();

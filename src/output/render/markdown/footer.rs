@@ -87,9 +87,14 @@ pub fn apply_instructions(file: &str, stored: &StoredPlan) -> Option<String> {
         return None;
     }
     let digest = plan.digest.as_ref()?;
-    let needs = plan.grants().flags();
-    let allowance_note =
-        if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
+    let needs = plan.flags_to_pass();
+    let allowance_note = match (needs.is_empty(), &plan.once.needed) {
+        (true, _) => "",
+        (false, Some(_)) => {
+            "An approval is not enough: this plan needs the token above, or `--allow` flags. "
+        }
+        (false, None) => "An approval is not enough: this plan needs `--allow` flags. ",
+    };
     let flags = [intent_flags(intent), needs].concat();
     let introduction = apply_label(plan);
     let command = apply_command(plan, &digest.0, &Target::file(file), flags).line();

@@ -22,6 +22,7 @@ use crate::{
             volatile::SEPARATOR,
         },
     },
+    plan::helm::is_helm_release_file,
     plan::{AccessChange, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root},
 };
 
@@ -80,7 +81,10 @@ pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
 
 /// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
 fn has_nothing_to_report(plan_with_status: &PlanWithStatus<'_>, plan: &Plan) -> bool {
-    plan_with_status.news.is_none() && plan.is_empty() && plan.failed_reads.is_empty()
+    plan_with_status.news.is_none()
+        && plan.is_empty()
+        && plan.failed_reads.is_empty()
+        && plan.once.operations.is_empty()
 }
 
 impl Page<'_> {
@@ -180,7 +184,10 @@ impl Page<'_> {
 
     fn render_plan(&self, stored: &StoredPlan, levels: &Levels) -> String {
         let plan = &stored.plan;
-        let mut text = self.heading() + &self.describe_current_state(stored) + &self.status_update(levels);
+        let mut text = self.heading()
+            + &self.once_table(plan, levels)
+            + &self.describe_current_state(stored)
+            + &self.status_update(levels);
         if levels.sections < Sections::Minimal {
             text.push_str(&self.overview(plan, levels));
             text.push_str(&collapsible_sections(plan, levels));
@@ -188,6 +195,21 @@ impl Page<'_> {
         text.push_str(&self.truncation_note(levels));
         text.push_str(&self.footer());
         text
+    }
+
+    /// Renders what the `[once]` table requests and allows, or the table that the plan needs.
+    fn once_table(&self, plan: &Plan, levels: &Levels) -> String {
+        if self.plan_with_status.news.is_some() {
+            return String::new();
+        }
+        let is_for_helm = is_helm_release_file(&self.plan_with_status.saved.file);
+        let needed =
+            plan.once.needed.as_ref().filter(|_| !is_for_helm && levels.sections < Sections::Minimal);
+        let needed = needed.map_or_default(|needed| {
+            let lines = Vec::from_iter(needed.toml.lines().map(str::to_owned));
+            format!("{}\n\n{}\n\n", needed.introduction(plan), fenced_block("toml", &lines))
+        });
+        alerts::token_alert(plan, self.alert_style(), list_limit(levels)) + &needed
     }
 
     /// Renders the object table, access changes and alerts. Costs are only shown while the plan awaits approval.

@@ -6,10 +6,10 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{ResolvedIntent, UnknownFields};
+use super::{ResolvedIntent, SpentToken, UnknownFields};
 use crate::{
     value::{member::Id, repair::Proofs},
-    world::observed::audit::{Audit, Effects},
+    world::observed::audit::{Audit, Effects, Pipeline},
 };
 
 /// One run of `apply`.
@@ -49,6 +49,12 @@ pub struct RunRecord {
     /// The run's allowances, and whose access it changes. Empty if an earlier release made the run.
     #[serde(default, skip_serializing_if = "Effects::is_empty")]
     pub effects: Effects,
+    /// The CI job that made the run, and who approved it.
+    #[serde(default, skip_serializing_if = "Pipeline::is_unknown")]
+    pub pipeline: Pipeline,
+    /// The token that allows the run, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token: Option<SpentToken>,
     /// The number of total and completed steps.
     #[serde(default)]
     pub steps: StepCount,
@@ -127,6 +133,9 @@ pub struct PastRun {
     /// See [`RunRecord::effects`].
     #[serde(default, skip_serializing_if = "Effects::is_empty")]
     pub effects: Effects,
+    /// See [`RunRecord::pipeline`].
+    #[serde(default, skip_serializing_if = "Pipeline::is_unknown")]
+    pub pipeline: Pipeline,
     /// The number of total and completed steps.
     pub steps: StepCount,
     /// The snapshot that the run saved.
@@ -150,6 +159,7 @@ impl From<RunRecord> for PastRun {
             summary: run.summary,
             audit: run.audit,
             effects: run.effects,
+            pipeline: run.pipeline,
             steps: run.steps,
             snapshot: run.snapshot,
             repairs: run.resolved_intent.repairs,

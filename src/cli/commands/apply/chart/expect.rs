@@ -94,7 +94,11 @@ async fn wait_until_idle(
         if !is_locked && !was_locked {
             let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             return Ok(Some(Idle {
-                empty_plan: if plan.is_empty() { plan.digest.clone().map(|digest| digest.0) } else { None },
+                empty_plan: if plan.is_empty() && !plan.once.is_waiting {
+                    plan.digest.clone().map(|digest| digest.0)
+                } else {
+                    None
+                },
                 last_run: run.map(|run| (run.started_at, run.finished_at)),
             }));
         }

@@ -15,6 +15,7 @@ use crate::{
     },
     output::plan_file::PlanFile,
     plan::Plan,
+    review::comment::Approval,
     value::message::message,
 };
 
@@ -130,8 +131,8 @@ impl<'a> Approver<'a> {
         };
         // Let the child check the approved digest. Comparing digests here would keep an interrupted run from resuming,
         // because the plan for its remaining steps has a different digest.
-        Ok(match reviews.approved_digest(&stack.source_files(), self.output).await {
-            Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
+        Ok(match reviews.find_approval(&stack.source_files(), self.output).await {
+            Ok(Some(Approval { digest, by })) => Stage::Approved(Terms::Reviewed { digest, by }),
             Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),
             Err(exit) => Stage::Refused(exit, "could not be checked for approval"),
         })

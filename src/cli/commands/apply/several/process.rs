@@ -69,6 +69,10 @@ pub fn command(
     match job.terms {
         Terms::Saved => {}
         Terms::Digest(digest) => flag("--expect", Some(digest.into())),
+        Terms::Reviewed { digest, by } => {
+            flag("--expect", Some(digest.into()));
+            flag("--reviewer", Some(by.into()));
+        }
         Terms::Any { shown, subject } => {
             flag("--shown", Some(shown.into()));
             flag("--subject", Some(subject.into()));

@@ -63,6 +63,8 @@ pub enum Terms {
     Saved,
     /// The plan with this digest.
     Digest(String),
+    /// The plan that this reviewer has approved in a pull request.
+    Reviewed { digest: String, by: String },
     /// Any plan with the same `subject`, which is a hash of the stack's settings and its Kubernetes cluster. Used for
     /// `--auto-approve`. `shown` is the digest of the plan that the user saw.
     Any { shown: String, subject: String },
