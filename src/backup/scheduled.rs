@@ -22,6 +22,7 @@ use crate::{
         member::{Alarm, Role},
         policy_delay::may_be_filtered,
     },
+    world::rules::damage,
     world::rules::snapshots::{self, Candidate},
 };
 
@@ -89,7 +90,17 @@ impl Members<'_> {
         };
         // Only a healthy member can say which alarms are raised.
         let (healthy, _) = pick_sender(&[])?;
-        pick_sender(&healthy.alarms().await.map_err(failed_attempt)?)
+        let alarms = healthy.alarms().await.map_err(failed_attempt)?;
+        if !alarms.iter().any(Alarm::is_of_corruption) {
+            return pick_sender(&alarms);
+        }
+        let hashes = voters.iter().map(async |voter| {
+            let client = clients[voter.ordinal].as_ref().ok()?;
+            Some((voter.status.as_ref().ok()?.member_id, client.hash_after_alarms().await.ok()?))
+        });
+        let hashes = join_all(hashes).await.into_iter().flatten().collect();
+        let leader = healthy.status().await.map_err(failed_attempt)?.leader;
+        pick_sender(&damage::compare(&hashes, voters.len(), Some(leader)).blame(&alarms, |_| true))
     }
 
     /// Saves a snapshot of the first member, without requiring a quorum.

@@ -66,7 +66,7 @@ pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
 pub use journal::{Journal, ResolvedIntent};
 pub use lookup::{Fetched, Lookup};
-pub use members::{EtcdState, Members};
+pub use members::{Damage, EtcdState, Members};
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
 pub use placing::{Budget, Node, Traits, Volume};

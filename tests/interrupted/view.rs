@@ -251,6 +251,7 @@ impl State {
                     .map(|ordinal| (self.names.member(*ordinal), Ok(metrics(*ordinal))))
                     .collect(),
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
+                damage: Default::default(),
                 due: 0,
                 auth: if linearizable { Fetched::Found(self.auth()) } else { Fetched::NotRead },
             }),

@@ -5,6 +5,7 @@ pub mod attention;
 pub mod bootstrapping;
 pub mod budgets;
 mod clients;
+mod damaged;
 mod evictions;
 pub mod evidence;
 pub mod growth;

@@ -73,6 +73,7 @@ fn running() -> Observed {
         linearizable: true,
         statuses,
         alarms: Vec::new(),
+        damage: Default::default(),
         due: 9,
         auth: Fetched::NotRead,
     });

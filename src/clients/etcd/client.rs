@@ -124,6 +124,12 @@ impl Client {
         Ok(DataHash { hash, compacted: compact_revision })
     }
 
+    /// Returns the hash of all of this member's keys, once it has applied the alarms that are raised.
+    pub async fn hash_after_alarms(&self) -> Result<DataHash, Error> {
+        self.alarms().await?;
+        self.hash(0).await
+    }
+
     /// Disarms an alarm of a member; does nothing if it is not active.
     pub async fn disarm(&self, alarm: &Alarm) -> Result<(), Error> {
         let message = proto::AlarmRequest {

@@ -18,6 +18,7 @@ use super::{
 };
 use crate::{
     value::member::{Alarm, MemberProblem, Membership, Role, Status, committed},
+    world::{observed::Damage, rules::damage},
     world::{
         observed::{EtcdState, Fetched, IdentityMismatch, Lookup, Node, Pod},
         rules::health::{Health, TooFew, Voter, member_problem},
@@ -172,7 +173,7 @@ impl<W: World> Run<'_, W> {
                 name: name.unwrap_or_else(|| format!("member {}", member.id)),
             });
         }
-        Health { voters, alarms: etcd_state.alarms }
+        Health { voters, alarms: etcd_state.blamed_alarms() }
     }
 
     /// Returns true if the cluster appears to work without this member already. Either the member lags behind, or it
@@ -220,11 +221,31 @@ impl<W: World> Run<'_, W> {
             membership: membership.clone(),
             linearizable: true,
             statuses,
+            damage: self.find_damage(membership, &alarms).await,
             alarms,
             due,
             auth: Fetched::NotRead,
             metrics: Default::default(),
         }
+    }
+
+    /// Compares the voters' data, but only during a CORRUPT alarm, because each voter reads its whole database.
+    pub(super) async fn find_damage(&self, membership: &Membership, alarms: &[Alarm]) -> Damage {
+        if !alarms.iter().any(Alarm::is_of_corruption) {
+            return Damage::NotCompared;
+        }
+        let ask = async |ordinal: usize| {
+            // Once a voter lists the alarms, it has applied every write.
+            self.world.alarms(ordinal).await.ok()?;
+            Some((self.world.status(ordinal).await.ok()?, self.world.hash(ordinal, 0).await.ok()?))
+        };
+        let responses = Vec::from_iter(
+            join_all(self.voter_ordinals(membership).into_iter().map(ask)).await.into_iter().flatten(),
+        );
+        let hashes = responses.iter().map(|(status, hash)| (status.member_id, *hash)).collect();
+        let leader =
+            membership.most_named(responses.iter().map(|(status, _)| status)).map(|(leader, _)| leader);
+        damage::compare(&hashes, membership.voters(), leader)
     }
 
     /// Reads the active alarms from the voter that last returned the member list.

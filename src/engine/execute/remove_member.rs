@@ -15,6 +15,7 @@ use crate::{
         member::{Alarm, Id, Member},
         message::message,
     },
+    world::observed::Damage,
 };
 
 impl<W: World> Run<'_, W> {
@@ -32,11 +33,16 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let mut refusals = 0;
         let ordinal = self.names.ordinal_of(peer_url);
+        let mut damage = Damage::NotCompared;
         let removed = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
             let membership = run.wait_for_member_list_excluding(ordinal).await?;
             let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
             require_planned_member(name, member, planned)?;
             let id = member.id;
+            if damage == Damage::NotCompared {
+                let alarms = run.read_active_alarms().await.unwrap_or_default();
+                damage = run.find_damage(&membership, &alarms).await;
+            }
             // A member without a name has never started, so it has no data.
             if !member.name.is_empty() {
                 run.record_removed_member_pvc(ordinal).await?;
@@ -57,7 +63,14 @@ impl<W: World> Run<'_, W> {
         let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
         let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|member| member.id != *id));
         let Some(id) = gone else { return Ok(()) };
-        self.clear_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
+        // A CORRUPT alarm may name a sound member. It has to last until the last damaged member is gone.
+        let should_clear = |alarm: &Alarm| match &damage {
+            Damage::Found(damaged) if alarm.is_of_corruption() && !damaged.is_empty() => {
+                damaged.iter().all(|other| *other == id)
+            }
+            _ => alarm.member_id == id,
+        };
+        self.clear_alarms(&format!("of member {id}"), should_clear).await
     }
 
     /// Records that the PVC at `ordinal` holds the data of a member that is about to be removed.

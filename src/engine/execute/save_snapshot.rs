@@ -84,6 +84,8 @@ impl<W: World> Run<'_, W> {
         let membership = self.wait_for_member_list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
+        let is_member = |id| membership.members.iter().any(|member| member.id == id);
+        let alarms = self.find_damage(&membership, &alarms).await.blame(&alarms, is_member);
         let mut voters = Vec::new();
         for ordinal in self.voter_ordinals(&membership) {
             let Ok(status) = self.world.status(ordinal).await else { continue };
@@ -116,6 +118,15 @@ mod tests {
             assert!(fake.state().journal.unfinished().unwrap().snapshot.is_some());
         }
         assert_eq!(fake.state().log, ["snapshot of orders-1", "snapshot of orders-1"]);
+    }
+
+    #[test]
+    fn snapshot_skips_the_member_that_differs_whomever_the_alarm_names() {
+        let fake = Fake::of(3);
+        fake.raise_alarm(2, "CORRUPT");
+        fake.state().hashes.insert(1, crate::value::member::DataHash { hash: 9, compacted: 0 });
+        fake.run(async |run| run.save_and_record_snapshot().await).unwrap();
+        assert_eq!(fake.state().log, ["snapshot of orders-2"]);
     }
 
     #[test]

@@ -19,8 +19,10 @@ use crate::{
         version::Version,
     },
     world::observed::{
-        EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod, each_once,
+        Damage, EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod,
+        each_once,
     },
+    world::rules::damage,
 };
 
 /// The etcd clients, keyed by member name.
@@ -175,6 +177,7 @@ pub async fn query_client_ports(
     let clients = clients.into_iter().filter_map(named).collect();
     if let Members::Read(etcd_state) = &mut members {
         wait_for_lagging_voters(etcd_state, &clients).await;
+        etcd_state.damage = find_damage(etcd_state, &clients).await;
     }
     ClientResponses { members, said, clients, identity_mismatches }
 }
@@ -329,6 +332,19 @@ async fn read_alarms(
     results.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
 }
 
+/// Compares the voters' data, but only during a CORRUPT alarm, because each voter reads its whole database.
+async fn find_damage(etcd_state: &EtcdState, clients: &Clients) -> Damage {
+    if !etcd_state.alarms.iter().any(Alarm::is_of_corruption) {
+        return Damage::NotCompared;
+    }
+    let hashes = etcd_state.statuses.iter().map(async |(name, status)| {
+        let voter = status.as_ref().ok().filter(|status| status.role == Role::Voter)?;
+        Some((voter.member_id, clients.get(name)?.hash_after_alarms().await.ok()?))
+    });
+    let hashes = join_all(hashes).await.into_iter().flatten().collect();
+    damage::compare(&hashes, etcd_state.membership.voters(), etcd_state.leader())
+}
+
 /// Combines the members' responses, preferring a linearizable member list.
 fn combine_responses(
     desired: &Desired,
@@ -356,7 +372,16 @@ fn combine_responses(
     let due = committed(statuses.values().flatten());
     let auth = Fetched::NotRead;
     let metrics = BTreeMap::new();
-    Members::Read(EtcdState { membership, linearizable, statuses, alarms, due, auth, metrics })
+    Members::Read(EtcdState {
+        membership,
+        linearizable,
+        statuses,
+        alarms,
+        damage: Damage::NotCompared,
+        due,
+        auth,
+        metrics,
+    })
 }
 
 #[cfg(test)]
@@ -404,6 +429,7 @@ mod tests {
                 linearizable: true,
                 statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
                 alarms: Vec::new(),
+                damage: Damage::NotCompared,
                 due: Default::default(),
                 auth: Fetched::NotRead,
                 metrics: BTreeMap::new(),

@@ -24,6 +24,7 @@ use crate::{
         quantity::Quantity,
         version::Version,
     },
+    world::observed::Damage,
     world::{
         observed::{EtcdState, Observed, Pod, PodProblem},
         roster::{MemberFacts, Roster},
@@ -269,7 +270,8 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
     };
     // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
     let is_reported_separately = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
-    let alarms = roster.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.alarms);
+    let alarms = roster.etcd_state.into_iter().flat_map(|etcd_state| etcd_state.blamed_alarms());
+    let alarms = Vec::from_iter(alarms);
     // `--move-in` blocks writes to the source cluster with a CORRUPT alarm (the fence). The alarm is copied with the
     // data. The run clears it before a second member joins, so the alarm does not block the plan.
     let fence = context
@@ -279,6 +281,7 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
         .found()
         .and_then(|journal| Some(journal.moving.as_ref()?.fence.alarm()));
     let alarms = alarms
+        .iter()
         .filter(|alarm| !has_left(alarm) && !is_reported_separately(alarm) && Some(*alarm) != fence.as_ref());
     Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
 }
@@ -367,7 +370,10 @@ pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
                 what,
                 problem = problem.describe()
             ),
-            None if what == MemberProblem::Corrupt => {
+            None if what == MemberProblem::Corrupt && is_damage_undecided(roster) => {
+                message!("{name} {what}", name, what)
+            }
+            None if matches!(what, MemberProblem::Corrupt | MemberProblem::Damaged) => {
                 message!(
                     "{name} {what}; {replace} rebuilds it from the other members",
                     name,
@@ -417,13 +423,13 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
     let first = alarms.first()?;
     let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
     let reason = format!("active alarms: {}", all.join(", "));
-    Some(Blocked::because(Code::Alarm, reason, alarm_advice(first, roster.with_id(first.member_id))))
+    Some(Blocked::because(Code::Alarm, reason, alarm_advice(first, roster)))
 }
 
 /// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn alarm_advice(alarm: &Alarm, whose: Option<&MemberFacts<'_>>) -> Message {
+fn alarm_advice(alarm: &Alarm, roster: &Roster<'_>) -> Message {
     let disarm = Command::fixed("etcdctl alarm disarm");
     if alarm.is_of_space() {
         message!(
@@ -432,8 +438,10 @@ fn alarm_advice(alarm: &Alarm, whose: Option<&MemberFacts<'_>>) -> Message {
              clear it",
             disarm
         )
+    } else if alarm.is_of_corruption() && is_damage_undecided(roster) {
+        message!("no majority is known to have the same data, so see docs/runbooks.md#a-corrupt-alarm")
     } else if alarm.is_of_corruption()
-        && let Some(MemberFacts { name, .. }) = whose
+        && let Some(MemberFacts { name, .. }) = roster.with_id(alarm.member_id)
     {
         message!("{replace} rebuilds it from the other members", replace = Command::replace(name))
     } else {
@@ -501,7 +509,12 @@ pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     roster.members().filter(lags).map(|member| member.ordinal).collect()
 }
 
-/// Returns the members that have a CORRUPT alarm.
+/// Whether there is a CORRUPT alarm, and the voters' hashes do not say whose data is sound.
+pub fn is_damage_undecided(roster: &Roster<'_>) -> bool {
+    roster.etcd_state.is_some_and(|etcd_state| etcd_state.damage == Damage::Undecided)
+}
+
+/// Returns the members whose data counts as corrupt.
 pub fn corrupt_members(roster: &Roster<'_>) -> BTreeSet<usize> {
     roster.members().filter(|member| member.is_corrupt()).map(|member| member.ordinal).collect()
 }

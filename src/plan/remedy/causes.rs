@@ -166,6 +166,19 @@ pub fn abort_stalled_snapshot(
     })
 }
 
+/// Advises a restore if the members' data differs, and no majority agrees. Any replacement could delete the only sound
+/// data.
+pub fn advise_on_undecided_damage(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Remedy> {
+    cluster_health::is_damage_undecided(roster).then(|| Remedy::ByHand {
+        what: message!(
+            "restore a backup from before the CORRUPT alarm, which {backups} lists. No majority of the members is known \
+             to have the same data, so replacing a member could delete the only sound copy. If a member is down, \
+             bring it back first, and run `status` again",
+            backups = Command::tool("backups")
+        ),
+    })
+}
+
 /// Advises on a CORRUPT alarm for a member that is not in etcd's member list.
 ///
 /// The alarm could be left over from restoring that member's data. But a migration raises the same kind of alarm to

@@ -76,6 +76,8 @@ const RULES: &[Rule] = &[
     Conditional(|context, _| nodes::advise_on_unschedulable_pods(context)),
     // An alarm for an unlisted member prevents the member removal that `advise_repair` would advise.
     Conditional(|context, _| causes::advise_on_inherited_alarm(context)),
+    // `advise_repair` would trust the name on the alarm.
+    Plain(|context, _| unless_restoring(context, || causes::advise_on_undecided_damage(context))),
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
     Plain(|context, _| causes::abort_stalled_snapshot(context)),
     // `advise_repair` would mistake a changed peer URL for a member that was removed.

@@ -36,8 +36,10 @@ pub enum MemberProblem {
     Behind(u64),
     /// The member is unhealthy because its volume holds the data of another member or cluster. Contains a description.
     IdentityMismatch(String),
-    /// The member's data differs from its peers' data. The member still takes part in Raft.
+    /// A CORRUPT alarm names the member, and no voter is known to differ. The member still takes part in Raft.
     Corrupt,
+    /// The member's data differs from that of the majority. The member still takes part in Raft.
+    Damaged,
 }
 
 impl MemberProblem {
@@ -94,6 +96,7 @@ impl fmt::Display for MemberProblem {
             }
             MemberProblem::IdentityMismatch(words) => f.write_str(words),
             MemberProblem::Corrupt => f.write_str("has raised a CORRUPT alarm"),
+            MemberProblem::Damaged => f.write_str("has other data than the majority"),
         }
     }
 }

@@ -33,6 +33,8 @@ pub struct EtcdState {
     pub statuses: BTreeMap<String, Result<Status, String>>,
     /// Active alarms.
     pub alarms: Vec<Alarm>,
+    /// Whose data is damaged, if there is a CORRUPT alarm.
+    pub damage: Damage,
     /// The highest committed Raft index when the members were first queried. A voter that is keeping up has applied
     /// this index by the time `statuses` is read. Zero if the members were only queried once.
     pub due: u64,
@@ -64,8 +66,46 @@ impl EtcdState {
         (votes >= required_votes).then_some(id)
     }
 
-    /// Whether this member has a CORRUPT alarm, which means that its data differs from its peers'.
+    /// Whether this member's data counts as corrupt. See [`Damage::blame`].
     pub fn is_corrupt(&self, id: Id) -> bool {
-        self.alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
+        self.blamed_alarms().iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
+    }
+
+    /// Returns the alarms that decide which changes are safe. See [`Damage::blame`].
+    pub(crate) fn blamed_alarms(&self) -> Vec<Alarm> {
+        self.damage.blame(&self.alarms, |id| self.membership.members.iter().any(|member| member.id == id))
+    }
+}
+
+/// The result of comparing the voters' data during a CORRUPT alarm.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Damage {
+    /// There is no such alarm, or the state comes from a recording.
+    #[default]
+    NotCompared,
+    /// A majority has the same data, and these voters differ from it.
+    Found(BTreeSet<Id>),
+    /// No majority is known to have the same data.
+    Undecided,
+}
+
+impl Damage {
+    /// Whether this voter is known to differ from the majority.
+    pub(crate) fn includes(&self, id: Id) -> bool {
+        matches!(self, Damage::Found(damaged) if damaged.contains(&id))
+    }
+
+    /// Returns `alarms` with the CORRUPT ones in the names of the damaged voters. If no voter is known to be damaged, the
+    /// alarms keep their names. So does the fence of a move.
+    pub(crate) fn blame(&self, alarms: &[Alarm], is_member: impl Fn(Id) -> bool) -> Vec<Alarm> {
+        let (Damage::Found(damaged), Some(raised)) =
+            (self, alarms.iter().find(|alarm| alarm.is_of_corruption()))
+        else {
+            return alarms.to_vec();
+        };
+        let stays =
+            |alarm: &&Alarm| damaged.is_empty() || !alarm.is_of_corruption() || alarm.is_fence(&is_member);
+        let blamed = damaged.iter().map(|id| Alarm { member_id: *id, ..raised.clone() });
+        alarms.iter().filter(stays).cloned().chain(blamed).collect()
     }
 }

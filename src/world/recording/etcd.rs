@@ -50,7 +50,8 @@ impl Etcd {
     /// Extracts the values to record. Returns `None` if no member was read.
     pub fn of(members: &Members) -> Option<Etcd> {
         let Members::Read(etcd_state) = members else { return None };
-        let EtcdState { membership, linearizable, statuses, alarms, due: _, auth, metrics: _ } = etcd_state;
+        let EtcdState { membership, linearizable, statuses, alarms, damage: _, due: _, auth, metrics: _ } =
+            etcd_state;
         let to_stored =
             |status: &Result<Status, String>| status.as_ref().map(status_to_stored).map_err(Clone::clone);
         Some(Etcd {
@@ -72,6 +73,7 @@ impl Etcd {
             linearizable,
             statuses: statuses.collect(),
             alarms,
+            damage: Default::default(),
             due: 0,
             auth: auth.map_or_default(Fetched::Found),
             metrics: BTreeMap::new(),

@@ -52,7 +52,7 @@ pub struct Diagnosis<'a> {
     /// The data loss that etcd reported when it crashed. `None` if the log also shows an operating system error,
     /// because the data may then be intact but unreadable.
     loss: Option<Loss>,
-    /// Whether etcd has a CORRUPT alarm for the member.
+    /// See [`EtcdState::is_corrupt`](crate::world::observed::EtcdState::is_corrupt).
     is_corrupt: bool,
     /// Whether the other voters say that the member takes part in the cluster.
     is_heard: bool,
@@ -312,7 +312,7 @@ impl MemberFacts<'_> {
         self.diagnosis.loss == Some(Loss::VolumeEmpty)
     }
 
-    /// Whether the member has raised CORRUPT: its data differs from that of the others.
+    /// Whether the member's data counts as corrupt.
     pub(crate) fn is_corrupt(&self) -> bool {
         self.diagnosis.is_corrupt
     }

@@ -27,6 +27,7 @@ pub(crate) fn member_problem(etcd_state: &EtcdState, member: &Member, name: &str
         Some(Ok(status)) => {
             let leader = etcd_state.leader().unwrap_or(Id(0));
             MemberProblem::from_status(status, &etcd_state.membership, member.id, leader, etcd_state.due)
+                .or_else(|| etcd_state.damage.includes(member.id).then_some(MemberProblem::Damaged))
                 .or_else(|| etcd_state.is_corrupt(member.id).then_some(MemberProblem::Corrupt))
         }
     }
@@ -98,7 +99,7 @@ impl Voter {
     /// Whether the voter counts towards the quorum. A voter whose only problem is corrupt data counts, because it
     /// still takes part in raft.
     pub(crate) fn counts_towards_quorum(&self) -> bool {
-        self.is_healthy() || self.problem == Some(MemberProblem::Corrupt)
+        self.is_healthy() || matches!(self.problem, Some(MemberProblem::Corrupt | MemberProblem::Damaged))
     }
 
     /// The voter's name and what is wrong with it, as a sentence; `None` if it is healthy.

@@ -165,7 +165,7 @@ fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
 }
 
 /// Returns the warning that names the Helm token for the plan.
-pub fn helm_token(world: &World) -> String {
+fn helm_token(world: &World) -> String {
     let planned = planned_by_helm(world, "# Applied by the Helm release shop.\n# {}\n");
     let warning = planned.warnings.iter().find(|warning| warning.code == WarningCode::HelmNeedsAllowance);
     warning.expect("a token").message.text()

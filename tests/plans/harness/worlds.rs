@@ -484,6 +484,7 @@ pub fn etcd_state(desired: &Desired, voters: usize) -> EtcdState {
         linearizable: true,
         statuses,
         alarms: Vec::new(),
+        damage: Default::default(),
         due: 7,
         auth: Fetched::NotRead,
         metrics: BTreeMap::new(),

@@ -16,12 +16,9 @@ use jiff::SignedDuration;
 use serde_json::json;
 
 use super::access::{ORDERS, after, before, changes, there};
-use crate::{
-    data::vanished::helm_token,
-    harness::{
-        warnings::warns_of,
-        worlds::{NOW, World, codes, stack_file},
-    },
+use crate::harness::{
+    warnings::warns_of,
+    worlds::{NOW, World, codes, stack_file},
 };
 
 const NO_AUTH: &str = "[[tls.users]]\nname = \"app\"\n";

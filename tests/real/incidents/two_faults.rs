@@ -1,6 +1,6 @@
 //! Tests pairs of faults in which each one blocks the usual fix for the other.
 
-use std::fs;
+use std::{fs, os::unix::fs::FileExt};
 
 use super::{
     damage::files,
@@ -66,7 +66,7 @@ fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
     skip_unless_may_break!("damaged volumes");
     let checks = "extra_args.corrupt-check-time = \"5s\"";
     let place = Place::new("both", &format!("{}{checks}\n", steady(3))).in_shared_directory();
-    let mut person = OnCall::of(&place);
+    let person = OnCall::of(&place);
     let leader = place.leader();
     let followers: Vec<_> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
     place.etcdctl(&["put", "order", "a value that rots"]).expect(0);
@@ -81,8 +81,37 @@ fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
     fault(&["kill", &place.namespace, &followers[0], "KILL"]);
     person.sees(&["CORRUPT"]);
     place.wipe(&followers[1]);
-    person.follows(&[&format!("--replace {}", followers[0]), &format!("--replace {}", followers[1])]);
+    // Two members that disagree are no majority, so only the user can say whose data is sound.
+    person.sees(&["restore a backup"]);
+    place.apply(&["--replace", &followers[0], "--replace", &followers[1], "--allow-data-loss=all"]);
     assert_eq!(person.ends("a corrupt and a dead member", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_damaged_leader_is_replaced_although_the_alarm_names_a_follower() {
+    skip_unless_may_break!("damaged volumes");
+    let place = Place::new("leader", &format!("{}extra_args.corrupt-check-time = \"5s\"\n", steady(3)));
+    let mut person = OnCall::of(&place);
+    let leader = place.leader();
+    place.etcdctl(&["put", "order", "a value that rots"]).expect(0);
+    let path = files(&place, &leader).join("snap/db");
+    let offsets = || {
+        let bytes = fs::read(&path).expect("a database");
+        Vec::from_iter((0..bytes.len()).filter(|at| bytes[*at..].starts_with(b"that rots")))
+    };
+    wait_until("the value is in the database", 60, || !offsets().is_empty());
+    // The same process goes on as the leader, and reads the file through a memory map.
+    let database = fs::OpenOptions::new().write(true).open(&path).expect("a writable volume");
+    fault(&["kill", &place.namespace, &leader, "STOP"]);
+    offsets().into_iter().for_each(|at| database.write_all_at(b"T", at as u64).expect("a writable file"));
+    fault(&["kill", &place.namespace, &leader, "CONT"]);
+    person.sees(&["CORRUPT", &format!("{leader} has other data than the majority")]);
+    println!("{}", person.follows(&[&format!("--replace {leader}")]).stdout);
+    for ordinal in 0..3 {
+        assert!(place.etcdctl_in(ordinal, &["get", "order"]).expect(0).stdout.contains("a value that rots"));
+    }
+    assert_eq!(person.ends("a damaged leader", 3), 0);
 }
 
 #[test]

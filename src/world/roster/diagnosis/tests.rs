@@ -210,6 +210,7 @@ impl Case {
                 linearizable: true,
                 statuses: [(NAME.to_owned(), Ok(from_json(status)))].into(),
                 alarms: Vec::new(),
+                damage: Default::default(),
                 due: 0,
                 auth: Fetched::NotRead,
                 metrics: [].into(),
