@@ -38,7 +38,7 @@ fn start(shop: &Place) {
     assert!(
         include_str!("../../cluster/programs/fill/recipe/main.go")
             .replace('\t', "")
-            .contains(recipe("Go", "go"))
+            .contains(&recipe("Go", "go").replace('\t', ""))
     );
     let go = std::path::PathBuf::from(env::var("CLUSTER_FILL").expect("tests/cluster/enter sets it"))
         .with_file_name("recipe");
