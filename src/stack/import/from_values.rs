@@ -105,7 +105,7 @@ impl UnusableValues {
 /// Paths of values that a stack file cannot express, and the reason to show the user.
 ///
 /// A path covers everything below it, and the first matching entry wins. Values with an empty reason are
-/// dropped silently, which suits features that this tool provides anyway.
+/// dropped silently. That is only for values that Helm itself adds.
 type UnsupportedValues = (&'static [&'static str], &'static str);
 
 /// The name and namespace for a new stack.
@@ -170,13 +170,7 @@ pub fn from_values(
             transfer.set(key, value, flag, "");
         }
     }
-    for (path, key, convert) in chart.keys {
-        transfer.carry_over(path, key, *convert);
-    }
-    transfer.set_if_missing("stack.name", default_name, "");
-    transfer.set_if_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
-    transfer.set_if_missing("cluster.members", 3, "");
-    chart.converters.iter().for_each(|carry| carry(&mut transfer));
+    fill(&mut transfer, chart, default_name);
     notes.extend(transfer.notes.iter().map(Message::from));
     notes.insert(0, place.into());
     transfer.draft.head.splice(1..1, notes.iter().map(Message::text));
@@ -190,6 +184,17 @@ pub fn from_values(
     Ok(FromValues { text, has_omissions, notes })
 }
 
+/// Converts every value that the chart's definition maps to a setting.
+fn fill(transfer: &mut Transfer, chart: &Chart, default_name: String) {
+    for (path, key, convert) in chart.keys {
+        transfer.carry_over(path, key, *convert);
+    }
+    transfer.set_if_missing("stack.name", default_name, "");
+    transfer.set_if_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
+    transfer.set_if_missing("cluster.members", 3, "");
+    chart.converters.iter().for_each(|carry| carry(transfer));
+}
+
 /// Returns the command that prints a release's values.
 fn get_values_command() -> Command {
     Command::helm(["get", "values", "RELEASE"])
@@ -197,6 +202,8 @@ fn get_values_command() -> Command {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, json};
+
     use super::*;
 
     fn convert(text: &str) -> Result<FromValues, UnusableValues> {
@@ -210,6 +217,67 @@ mod tests {
         let UnusableValues { reason, help, .. } = convert(r#""x\e[2J\n::error::": 1"#).unwrap_err();
         assert!(reason.text().contains(r"`x\u{1b}[2J\n::error::`"), "{reason:?}");
         assert!(help.text().contains("`helm show values`"), "{help:?}");
+    }
+
+    fn convert_with(chart: &Chart, values: &Values) -> Result<String, UnusableValues> {
+        let mut transfer = Transfer::new(chart, values.clone(), None);
+        transfer.set("stack.name", "a", "--name", "");
+        transfer.set("stack.namespace", "a", "--namespace", "");
+        fill(&mut transfer, chart, "a".to_owned());
+        Ok(transfer.finish(chart, false).map_err(|reason| UnusableValues::new(reason, ""))?.text)
+    }
+
+    /// Returns values that differ from this one.
+    fn others(value: Option<&Value>) -> Vec<Value> {
+        match value {
+            Some(Value::Bool(is_on)) => vec![json!(!is_on)],
+            Some(Value::Number(number)) => vec![json!(number.as_u64().unwrap_or(0) + 2)],
+            Some(Value::Array(_)) => vec![json!(["other"])],
+            _ => vec![json!("other"), json!("{{ .Release.Name }}"), json!("${NAME}")],
+        }
+    }
+
+    /// Changes each value that a chart's definition knows, once beside the defaults and once with every switch on.
+    #[test]
+    fn every_value_that_differs_from_its_default_is_carried_over_or_listed() {
+        let mut dropped = Vec::new();
+        for chart in CHARTS {
+            let defaults = chart.default_values();
+            let mut all_on = Values::new(json!({}));
+            for path in defaults.paths().iter().filter(|path| defaults.get(path) == Some(&json!(false))) {
+                all_on.put(path, json!(true));
+            }
+            let listed =
+                chart.unsupported.iter().filter(|(_, why)| !why.is_empty()).flat_map(|(paths, _)| *paths);
+            let mut paths = defaults.paths();
+            paths.extend(listed.chain(chart.keys.iter().map(|(path, ..)| path)).map(ToString::to_string));
+            paths.push("disasterRecovery.pvc.existingClaim".to_owned());
+            paths.retain(|path| !defaults.get(path).is_some_and(Value::is_object));
+            for base in [Values::new(json!({})), all_on] {
+                let before = convert_with(chart, &base).unwrap();
+                for path in paths.iter().filter(|path| base.get(path).is_none()) {
+                    for other in others(defaults.get(path)) {
+                        let mut values = base.clone();
+                        values.put(path, other.clone());
+                        match convert_with(chart, &values) {
+                            Ok(after) if after != before => {}
+                            Ok(_) => dropped.push(format!("{}: {path} = {other} is dropped", chart.name)),
+                            Err(error) => {
+                                dropped.push(format!("{}: {path} = {other}: {:?}", chart.name, error.reason))
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        assert!(dropped.is_empty(), "{}", dropped.join("\n"));
+    }
+
+    #[test]
+    fn value_in_a_table_that_is_switched_off_is_said_to_have_no_effect() {
+        let text =
+            convert("replicaCount: 3\ndisasterRecovery: {cronjob: {podLabels: {team: shop}}}").unwrap().text;
+        assert!(text.contains("team: has no effect, because `disasterRecovery.enabled` is false"), "{text}");
     }
 
     #[test]

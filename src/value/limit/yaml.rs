@@ -2,7 +2,9 @@
 //!
 //! The parser has many more limits, and some of their defaults reject ordinary files. Those limits are turned off, or
 //! set so that one of ours is reached first. It also rejects numbers that are out of range, which is why text passes
-//! through [`quote_numbers_out_of_range`] first.
+//! through [`prepare`] first.
+
+use std::collections::HashMap;
 
 use serde_saphyr::{
     Error, Options,
@@ -40,17 +42,23 @@ pub fn options() -> Options {
 }
 
 /// Puts quotes around each scalar that the parser would reject as an infinite number, as NaN, or as an integer
-/// of more than 64 bits.
+/// of more than 64 bits. Fails if the text has too many nodes once its aliases are expanded, which the parser would only
+/// notice after filling a gigabyte.
 ///
 /// Helm and etcd read an unquoted commit hash such as `12e3456` as a string, because it overflows a float. The parser's
 /// `NonFiniteFloatPolicy::AsString` is no substitute, because it replaces the hash with `.inf`.
-pub fn quote_numbers_out_of_range(text: &str) -> String {
+pub fn prepare(text: &str) -> Result<String, Exceeded> {
     let mut options = granit_parser::Options::default();
     options.set_emit_comments(false);
     let mut quoted = String::with_capacity(text.len());
     let mut copied = 0;
+    let mut nodes = NodeCount::default();
     // A syntax error ends the search. The caller finds the same error when it parses the result.
     for (event, span) in Parser::new_from_str_with_options(text, options).map_while(Result::ok) {
+        nodes.add(&event);
+        if nodes.total > YAML_NODES.most {
+            return Err(Exceeded(YAML_NODES));
+        }
         if let Event::Scalar { value: scalar, style: ScalarStyle::Plain { .. }, tag: None, .. } = event
             && (is_non_finite_number(&scalar) || is_integer_out_of_range(&scalar))
             && let Some(start) = span.start.byte_offset()
@@ -59,7 +67,34 @@ pub fn quote_numbers_out_of_range(text: &str) -> String {
             copied = start + scalar.len();
         }
     }
-    quoted + &text[copied..]
+    Ok(quoted + &text[copied..])
+}
+
+/// Counts nodes as if aliases were expanded.
+#[derive(Default)]
+struct NodeCount {
+    total: u64,
+    /// The size of each anchored list or mapping, by the ID of its anchor.
+    sizes: HashMap<usize, u64>,
+    /// The anchor of each open list or mapping, and the total before it.
+    open: Vec<(usize, u64)>,
+}
+
+impl NodeCount {
+    fn add(&mut self, event: &Event<'_>) {
+        match event {
+            Event::Scalar { .. } => self.total += 1,
+            Event::Alias { anchor_id, .. } => self.total += self.sizes.get(anchor_id).unwrap_or(&1),
+            Event::SequenceStart { anchor_id, .. } | Event::MappingStart { anchor_id, .. } => {
+                self.open.push((*anchor_id, self.total));
+                self.total += 1;
+            }
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
+                self.sizes.extend(self.open.pop().map(|(anchor, before)| (anchor, self.total - before)));
+            }
+            _ => {}
+        }
+    }
 }
 
 fn is_non_finite_number(scalar: &str) -> bool {

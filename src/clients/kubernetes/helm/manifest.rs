@@ -99,8 +99,9 @@ impl<'a> Manifest<'a> {
             let body = if is_empty {
                 Some(Value::Null)
             } else {
-                serde_saphyr::from_str_with_options(&limit::yaml::quote_numbers_out_of_range(text), options)
+                limit::yaml::prepare(text)
                     .ok()
+                    .and_then(|text| serde_saphyr::from_str_with_options(&text, options).ok())
             };
             Document { text, body }
         };

@@ -10,7 +10,7 @@ use crate::value::{limit, object::words};
 /// Returns the options that a file sets, or `None` if it is not valid YAML. The parser's error is dropped because
 /// it would quote the file, which may contain secrets.
 pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
-    let text = limit::yaml::quote_numbers_out_of_range(text);
+    let text = limit::yaml::prepare(text).ok()?;
     let file: Value = serde_saphyr::from_str_with_options(&text, limit::yaml::options()).ok()?;
     let mut options = BTreeMap::new();
     for (key, value) in file.as_object().into_iter().flatten() {

@@ -82,7 +82,9 @@ pub const CHART: Chart = Chart {
         (&["nodeAffinityPreset", "podAffinityPreset", "nodeAffinity", "podAffinity"], "write the rule as `placement.affinity`"),
         (&["pdb"], "the stack's PodDisruptionBudget is sized to preserve quorum"),
         (&["podManagementPolicy", "updateStrategy", "statefulset"], "members start together, and restart one at a time"),
-        (&["common.exampleValue", "common.global", "defrag.cronjob", "preUpgradeJob"], ""),
+        (&["defrag.cronjob"], "a stack defines its own CronJob; see `[maintenance]`"),
+        (&["preUpgradeJob"], "`apply` removes members itself, so a stack needs no such Job"),
+        (&["common.exampleValue", "common.global"], ""),
         (&["statefulsetLabels"], "`stack.labels` labels the StatefulSet, along with the other objects"),
         (&["resources"], "only `requests` and `limits` are possible"),
         (&["startFromSnapshot"], "use `apply --restore SNAPSHOT` when you create the cluster"),
@@ -215,6 +217,7 @@ pub const CHART: Chart = Chart {
         pdb: { create: true, minAvailable: 51% }
         podManagementPolicy: Parallel
         podSecurityContext: { enabled: true, fsGroup: 1001, fsGroupChangePolicy: Always }
+        preUpgradeJob: { enabled: true }
         resourcesPreset: micro
         service:
           enabled: true

@@ -56,6 +56,13 @@ pub const CHART: Chart = Chart {
 };
 
 fn convert_image(values: &mut Transfer) {
+    if !values.is_given("image.registry") {
+        for path in ["image.repo", "image.image"] {
+            if values.take_non_default(path).is_some() {
+                values.report_not_carried_over(path, "it names no image without `image.registry`");
+            }
+        }
+    }
     let mut take = |name: &str| values.take(&format!("image.{name}")).map(|value| text(&value));
     let parts = [take("registry"), take("repo"), take("image")];
     let tag = take("tag").unwrap_or_default();

@@ -17,7 +17,8 @@ pub fn wrong_file_type_error(file: &ValuesFile) -> Option<UnusableValues> {
             let documents: Vec<Value> =
                 parsed.documents.into_iter().flat_map(resources::flatten_list).collect();
             let has_release = |document: &Value| {
-                resources::chart_installations(document, &[]).is_ok_and(|releases| !releases.is_empty())
+                resources::chart_installations(document, &resources::Objects::of(&[]))
+                    .is_ok_and(|releases| !releases.is_empty())
             };
             let description = documents.iter().find_map(describe_document)?;
             if documents.iter().any(has_release) {

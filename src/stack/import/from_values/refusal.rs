@@ -13,10 +13,10 @@ use crate::value::{
     shell,
 };
 
-/// Advice for values stored outside the given files. The user must pass those values first, because a resource's inline
+/// Advice for values stored outside the given files. They override a parent chart's defaults, and a resource's inline
 /// values override them.
 pub const UNREAD_VALUES_HELP: &str =
-    "save those values to a file, and add that file as the first --from argument";
+    "save those values to a file, and pass it with --from just before the file that has this resource";
 
 /// Advice for values that belong to a different etcd chart.
 const ADOPT_HELP: &str = "to generate a stack file from the running cluster, use `--from NAMESPACE/NAME` \

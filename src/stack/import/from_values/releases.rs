@@ -3,12 +3,14 @@
 //! Plain values files apply to every release. A resource that appears in several files, such as a base and
 //! its overlay, counts as one release.
 
+use std::collections::HashMap;
+
 use serde_json::{Map, Value};
 
 use super::{
     UnusableValues, ValuesFile,
     path::ValuePath,
-    resources::{self, InFile, Resource, are_equal_or_unset},
+    resources::{self, InFile, Objects, Resource, are_equal_or_unset},
     values::{is_empty, merge},
     yaml,
 };
@@ -72,11 +74,16 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     }
     let mut releases: Vec<Release> =
         group_by_release(&parts).iter().map(|group| merge_into_release(files, group)).collect();
-    let names: Vec<String> = releases.iter().map(|release| release.id.clone()).collect();
-    for (index, release) in releases.iter_mut().enumerate() {
-        let count_same_name = |names: &[String]| names.iter().filter(|name| **name == release.id).count();
-        if count_same_name(&names) > 1 {
-            release.id = format!("{}:{}", release.id, count_same_name(&names[..=index]));
+    let mut totals: HashMap<String, usize> = HashMap::new();
+    for release in &releases {
+        *totals.entry(release.id.clone()).or_default() += 1;
+    }
+    let mut seen: HashMap<String, usize> = HashMap::new();
+    for release in &mut releases {
+        if totals[&release.id] > 1 {
+            let number = seen.entry(release.id.clone()).or_default();
+            *number += 1;
+            release.id = format!("{}:{number}", release.id);
         }
         release.is_other_object = is_other_object;
         release.notes.extend(notes.iter().cloned());
@@ -105,7 +112,8 @@ fn collect_value_sources(
         }
         Ok(parts)
     };
-    let mut parts: Vec<InFile<Resource>> = read(&|object| resources::chart_installations(object, documents))?;
+    let objects = Objects::of(documents);
+    let mut parts: Vec<InFile<Resource>> = read(&|object| resources::chart_installations(object, &objects))?;
     if parts.iter().all(is_plain_values) {
         parts = read(&|object| Ok(resources::read_values_config_map(object)?.into_iter().collect()))?;
     }
@@ -127,13 +135,18 @@ fn group_by_release(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
     let (plain, resources): (Vec<usize>, Vec<usize>) =
         (0..parts.len()).partition(|index| is_plain_values(&parts[*index]));
     let mut groups: Vec<Vec<usize>> = Vec::new();
+    let mut groups_by_name: HashMap<&str, Vec<usize>> = HashMap::new();
     for index in resources {
-        let is_same_release = |group: &&mut Vec<usize>| {
-            group.iter().all(|other| patches_same_release(&parts[index], &parts[*other]))
+        let candidates = groups_by_name.entry(&parts[index].content.name).or_default();
+        let is_same_release = |group: &&usize| {
+            groups[**group].iter().all(|other| patches_same_release(&parts[index], &parts[*other]))
         };
-        match groups.iter_mut().find(is_same_release) {
-            Some(group) => group.push(index),
-            None => groups.push(vec![index]),
+        match candidates.iter().find(is_same_release) {
+            Some(&group) => groups[group].push(index),
+            None => {
+                candidates.push(groups.len());
+                groups.push(vec![index]);
+            }
         }
     }
     groups.resize(groups.len().max(1), Vec::new());

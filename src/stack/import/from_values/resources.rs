@@ -1,6 +1,8 @@
 //! Extracts Helm values from the Flux, Argo CD and k3s resources that install a chart. Nothing here is
 //! specific to etcd.
 
+use std::collections::HashMap;
+
 use serde_json::Value;
 
 use super::{
@@ -96,7 +98,7 @@ pub fn flatten_list(mut document: Value) -> Vec<Value> {
 
 /// Returns the chart installations that an object describes. References to other objects are resolved in
 /// `all`.
-pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, Message> {
+pub fn chart_installations(object: &Value, all: &Objects<'_>) -> Result<Vec<Resource>, Message> {
     let resource = Resource::of(object);
     let spec = &object["spec"];
     let name = resource.describe();
@@ -132,7 +134,7 @@ const DEFAULT_VALUES_KEY: &str = "values.yaml";
 fn read_flux_helm_release(
     mut release: Resource,
     spec: &Value,
-    all: &[InFile<Value>],
+    all: &Objects<'_>,
 ) -> Result<Resource, Message> {
     let source = resolve_reference(&spec["chartRef"], &release, all);
     release.referenced_files.extend(source.map(|source| source.file));
@@ -172,21 +174,26 @@ fn read_flux_helm_release(
     Ok(release)
 }
 
+/// The objects in the given files, by kind and name.
+pub struct Objects<'a>(HashMap<[String; 2], Vec<&'a InFile<Value>>>);
+
+impl<'a> Objects<'a> {
+    pub fn of(documents: &'a [InFile<Value>]) -> Self {
+        let mut objects: HashMap<_, Vec<_>> = HashMap::new();
+        for document in documents {
+            let Resource { kind, name, .. } = Resource::of(&document.content);
+            objects.entry([kind, name]).or_default().push(document);
+        }
+        Objects(objects)
+    }
+}
+
 /// Finds the object that `reference` names by `kind` and `name`. The last match wins.
-fn resolve_reference<'a>(
-    reference: &Value,
-    from: &Resource,
-    all: &'a [InFile<Value>],
-) -> Option<&'a InFile<Value>> {
-    let [kind, name] = ["kind", "name"].map(|field| first_text_at_paths(reference, &[field]));
+fn resolve_reference<'a>(reference: &Value, from: &Resource, all: &Objects<'a>) -> Option<&'a InFile<Value>> {
+    let key = ["kind", "name"].map(|field| first_text_at_paths(reference, &[field]));
     let namespace = reference["namespace"].as_str().unwrap_or(&from.namespace);
-    all.iter().rfind(|object| {
-        let other = Resource::of(&object.content);
-        !name.is_empty()
-            && other.kind == kind
-            && other.name == name
-            && are_equal_or_unset(&other.namespace, namespace)
-    })
+    let mut named = all.0.get(&key).filter(|_| !key[1].is_empty())?.iter().copied();
+    named.rfind(|object| are_equal_or_unset(&Resource::of(&object.content).namespace, namespace))
 }
 
 /// <https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-value-precedence>

@@ -10,7 +10,7 @@ pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove this line 
 
 /// Where the chart's members get their certificates for one side.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Certificates {
+enum Certificates {
     Unused,
     /// Each member signs its own. Certificates from the stack's CA replace these.
     SelfSigned,
@@ -19,7 +19,7 @@ pub enum Certificates {
 
 impl Certificates {
     /// Takes the values of `secureTransport` and `useAutoTLS`. In the charts, `useAutoTLS` overrides a Secret.
-    pub fn of(is_secure: bool, is_automatic: bool) -> Self {
+    fn of(is_secure: bool, is_automatic: bool) -> Self {
         match (is_secure, is_automatic) {
             (false, _) => Certificates::Unused,
             (true, true) => Certificates::SelfSigned,
@@ -45,8 +45,19 @@ pub fn clients(values: &mut Transfer) {
             }
         }
     }
-    let is_automatic = values.take_bool("auth.client.useAutoTLS");
-    convert_existing_certificates(values, "client", Certificates::of(is_secure, is_automatic));
+    convert_client_certificates(values, is_secure);
+}
+
+/// Carries over where the certificates for clients come from. Returns true if that is an existing Secret.
+pub fn convert_client_certificates(values: &mut Transfer, is_secure: bool) -> bool {
+    let path = "auth.client.useAutoTLS";
+    let is_automatic = values.take_bool(path);
+    if is_automatic && is_secure {
+        values.report_not_carried_over(path, "the stack's CA signs the members' certificates instead");
+    } else if is_automatic {
+        report_no_effect(values, path, "auth.client.secureTransport");
+    }
+    convert_existing_certificates(values, "client", Certificates::of(is_secure, is_automatic))
 }
 
 /// Carries over `auth.peer`. `useAutoTLS` and `enableAuthentication` need no keys in the stack file, because peers use
@@ -64,12 +75,17 @@ pub fn convert_peer_tls(values: &mut Transfer) {
 
 /// Carries over `existingSecret` for `side`, which is `client` or `peer`. Returns true if the Secret is in
 /// use.
-pub fn convert_existing_certificates(values: &mut Transfer, side: &str, source: Certificates) -> bool {
+fn convert_existing_certificates(values: &mut Transfer, side: &str, source: Certificates) -> bool {
     let path = |name: &str| format!("auth.{side}.{name}");
-    let secret = values.take(&path("existingSecret"));
     let files = [("caFilename", "ca.crt"), ("certFilename", "cert.pem"), ("certKeyFilename", "key.pem")];
-    let files =
-        files.map(|(name, default)| values.take(&path(name)).map_or(default.into(), |file| text(&file)));
+    let secret = values.take(&path("existingSecret"));
+    if secret.is_none() || source != Certificates::FromSecret {
+        for (name, _) in files {
+            if values.take_non_default(&path(name)).is_some() {
+                report_no_effect(values, &path(name), &path("existingSecret"));
+            }
+        }
+    }
     let Some(secret) = secret else { return false };
     if source == Certificates::Unused {
         report_no_effect(values, &path("existingSecret"), &path("secureTransport"));
@@ -80,7 +96,8 @@ pub fn convert_existing_certificates(values: &mut Transfer, side: &str, source: 
         values.report_not_carried_over(&path("existingSecret"), &why);
         return false;
     }
-    let [ca, cert, key] = files;
+    let [ca, cert, key] =
+        files.map(|(name, default)| values.take(&path(name)).map_or(default.into(), |file| text(&file)));
     let from = path("existingSecret");
     values.set(
         &format!("tls.existing.{side}_secret"),

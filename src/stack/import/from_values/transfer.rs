@@ -41,10 +41,11 @@ pub struct Transfer {
     /// The values that the user set under an old name, as (old path, new path).
     renamed: Vec<(&'static str, &'static str)>,
     /// The paths that another value has switched off, each with the reason to report.
-    switched_off: Vec<(&'static str, String)>,
+    switched_off: Vec<(String, String)>,
 }
 
-const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
+/// The reason reported for a value that is still a template.
+pub const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
 
 /// The reason reported for a value of the wrong type, such as a string where the chart expects a list.
 pub const WRONG_FORM: &str = "the chart expects a different type or format";
@@ -169,16 +170,24 @@ impl Transfer {
         self.given.take(path).filter(|value| self.defaults.get(path).map(text) != Some(text(value)))
     }
 
-    /// Consumes a boolean. An invalid value is reported, and the chart's default is used instead.
+    /// Consumes a boolean. An invalid value is reported, and the chart's default is used instead. If the boolean is a
+    /// table's `enabled`, and is false, the rest of that table is switched off.
     pub fn take_bool(&mut self, path: &str) -> bool {
         let Some(value) = self.take(path) else { return false };
-        parse_bool(&value).unwrap_or_else(|| {
+        let is_on = parse_bool(&value).unwrap_or_else(|| {
             self.report_not_carried_over(
                 path,
                 "it is neither true nor false, so the chart's default was used",
             );
             self.take(path).is_some_and(|default| is_truthy(&default))
-        })
+        });
+        if let Some(table) = path.strip_suffix(".enabled")
+            && !is_on
+            && self.defaults.get(path).is_some()
+        {
+            self.switch_off(&[table], path);
+        }
+        is_on
     }
 
     /// Consumes a table that sets the stack file's `key`. A value of any other type is reported and treated as an empty table.
@@ -283,9 +292,14 @@ impl Transfer {
 
     /// Records that the values at `paths` have no effect, because the value at `switch` is false. If the user set any
     /// of them, this reason is reported instead of the one in the chart's `unsupported` list.
-    pub fn switch_off(&mut self, paths: &[&'static str], switch: &str) {
-        let why = format!("has no effect, because `{switch}` is false");
-        self.switched_off.extend(paths.iter().map(|path| (*path, why.clone())));
+    pub fn switch_off(&mut self, paths: &[&str], switch: &str) {
+        self.switch_off_because(paths, &format!("`{switch}` is false"));
+    }
+
+    /// Like [`switch_off`](Self::switch_off), with any reason.
+    pub fn switch_off_because(&mut self, paths: &[&str], reason: &str) {
+        let why = format!("has no effect, because {reason}");
+        self.switched_off.extend(paths.iter().map(|path| ((*path).to_owned(), why.clone())));
     }
 
     /// Renders the stack file, listing the unconsumed values as not carried over.
@@ -361,11 +375,13 @@ impl Transfer {
         let switched_off = std::mem::take(&mut self.switched_off);
         let unsupported =
             chart.unsupported.iter().flat_map(|(tables, why)| tables.iter().map(move |table| (*table, *why)));
-        for (table, why) in switched_off.iter().map(|(table, why)| (*table, why.as_str())).chain(unsupported)
+        for (table, why) in
+            switched_off.iter().map(|(table, why)| (table.as_str(), why.as_str())).chain(unsupported)
         {
             let below: Vec<String> = rest
                 .extract_if(.., |(path, _)| is_within(path, table))
-                .filter(|(_, value)| *value != false)
+                // The defaults that we do not list are empty or false.
+                .filter(|(path, value)| *value != false || self.defaults.get(path).is_some())
                 .map(|(path, _)| path)
                 .collect();
             match below.as_slice() {

@@ -105,8 +105,8 @@ fn join_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// Collects the leaves that differ from their default. A table with `enabled: false` has no effect and is skipped. If
-/// such a table has no default, it may be unknown to the chart, so its `enabled` is collected.
+/// Collects the leaves that differ from their default. Of a table with `enabled: false`, only that switch is collected,
+/// because the rest has no effect.
 fn collect_non_default_leaves(
     path: &str,
     value: &Value,
@@ -114,9 +114,15 @@ fn collect_non_default_leaves(
     rest: &mut Vec<(String, Value)>,
 ) {
     match value {
-        _ if is_empty(value) || Some(value) == default || is_yaml_anchor_key(path) => {}
+        Value::Null | Value::String(_) | Value::Array(_)
+            if is_empty(value) && default.is_some_and(|default| !is_empty(default)) =>
+        {
+            rest.push((path.to_owned(), value.clone()));
+        }
+        _ if is_empty(value) && !value.is_object() || Some(value) == default || is_yaml_anchor_key(path) => {}
         Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {
-            rest.extend(default.is_none().then(|| (join_path(path, "enabled"), Value::Bool(false))));
+            let is_default = default.is_some_and(|default| default["enabled"] == false);
+            rest.extend((!is_default).then(|| (join_path(path, "enabled"), Value::Bool(false))));
         }
         Value::Object(fields) => {
             for (name, value) in fields {

@@ -23,10 +23,14 @@ pub struct Yaml {
 /// The headings that `helm get values` prints above the values.
 const HELM_HEADINGS: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 
+const LIMIT_HELP: &str =
+    "copy only etcd's values, or the resource that contains them, to a new file, and pass that file";
+
 /// Parses all documents in `text`. Fails if the YAML is invalid or exceeds a limit, or if a document is not a table.
 pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     let text = HELM_HEADINGS.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
-    let quoted = limit::yaml::quote_numbers_out_of_range(text);
+    let quoted = limit::yaml::prepare(text)
+        .map_err(|exceeded| UnusableValues::new(exceeded.to_string(), LIMIT_HELP))?;
     let read = |policy| {
         let mut options = limit::yaml::options();
         options.duplicate_keys = policy;
@@ -84,9 +88,7 @@ fn syntax_error(error: &serde_saphyr::Error) -> UnusableValues {
 fn limit_error(error: &serde_saphyr::Error) -> Option<UnusableValues> {
     let exceeded = limit::yaml::exceeded_limit(error)?;
     let line = error.location().map_or_default(|place| format!(", at line {}", place.line()));
-    let help =
-        "copy only etcd's values, or the resource that contains them, to a new file, and pass that file";
-    Some(UnusableValues::new(format!("{exceeded}{line}"), help))
+    Some(UnusableValues::new(format!("{exceeded}{line}"), LIMIT_HELP))
 }
 
 /// Parses plain values, merging all documents into one table.
@@ -207,6 +209,14 @@ mod tests {
         assert_eq!(count_documents("a: 1\nnull: 2\n").unwrap_err(), "the key at line 2 is empty or null");
         let reason = count_documents("a: *b\n").unwrap_err();
         assert!(reason.starts_with("it is not valid YAML: ") && reason.contains("line 1"), "{reason}");
+    }
+
+    #[test]
+    fn aliases_are_counted_before_they_are_expanded() {
+        let level =
+            |level: usize| format!("a{level}: &a{level} [{}]\n", format!("*a{}, ", level - 1).repeat(10));
+        let text = String::from_iter(["a0: &a0 [x]\n".to_owned()].into_iter().chain((1..30).map(level)));
+        assert_eq!(limit::yaml::prepare(&text).unwrap_err().0, limit::YAML_NODES);
     }
 
     #[test]

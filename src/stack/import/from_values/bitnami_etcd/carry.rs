@@ -6,8 +6,8 @@ use crate::stack::import::from_values::{
     chart_version::Minor,
     image,
     pods::{convert_affinity, keep_memory_unlimited, use_volume_storage, variables},
-    tls::{Certificates, clients, convert_existing_certificates},
-    transfer::{Transfer, WRONG_FORM},
+    tls::{clients, convert_client_certificates},
+    transfer::{Transfer, UNRENDERED_TEMPLATE, WRONG_FORM},
     typed::{secret_names, text, unchanged},
 };
 
@@ -92,8 +92,6 @@ pub fn defragment(values: &mut Transfer) {
     let schedule = "defrag.cronjob.schedule";
     if values.take_bool("defrag.enabled") {
         values.carry_over(schedule, "maintenance.defragment", unchanged);
-    } else if values.take_non_default(schedule).is_some() {
-        values.report_not_carried_over(schedule, "has no effect without `defrag.enabled`");
     }
 }
 
@@ -119,12 +117,12 @@ pub fn convert_storage(values: &mut Transfer) {
         use_volume_storage(values, "persistence.enabled");
     }
     let path = |name: &str| format!("persistentVolumeClaimRetentionPolicy.{name}");
-    let has_policy = values.take_bool(&path("enabled"));
+    if !values.take_bool(&path("enabled")) {
+        return;
+    }
     for (when, key) in [("whenScaled", "storage.on_scale_down"), ("whenDeleted", "storage.on_destroy")] {
-        if let Some(policy) = values.take_non_default(&path(when))
-            && has_policy
-        {
-            values.set(key, text(&policy).to_lowercase(), &path(when), "");
+        if let Some(policy) = values.take(&path(when)) {
+            values.set(key, text(&policy).to_lowercase(), &path(when), "applies to the members' PVCs");
         }
     }
 }
@@ -132,9 +130,11 @@ pub fn convert_storage(values: &mut Transfer) {
 /// Carries over the user and the group, unless the chart leaves them to the image or the platform.
 pub fn convert_user_and_group(values: &mut Transfer) {
     let adapt = "global.compatibility.openshift.adaptSecurityContext";
-    let is_left_to_platform = values.take(adapt).is_some_and(|adapt| adapt == "force");
-    if is_left_to_platform {
-        values.set("pod.platform_ids", true, adapt, "");
+    let adaptation = values.take_non_default(adapt);
+    let is_left_to_platform = adaptation.as_ref().is_some_and(|adaptation| adaptation == "force");
+    if adaptation.is_some() {
+        let note = if is_left_to_platform { "" } else { "the user and group are also set on OpenShift" };
+        values.set("pod.platform_ids", is_left_to_platform, adapt, note);
     }
     // Before chart version 6.0, one flag enabled both security contexts.
     let contexts_enabled =
@@ -170,6 +170,8 @@ pub fn convert_service_account(values: &mut Transfer) {
     };
     if let Some(name) = values.take("serviceAccount.name") {
         values.set("pod.service_account", name, "serviceAccount.name", note);
+    } else if !is_created_by_chart {
+        values.set("pod.service_account", "default", "serviceAccount.create", "");
     }
 }
 
@@ -216,10 +218,12 @@ fn take_password_auth_setting(values: &mut Transfer) -> Option<&'static str> {
 /// so clients get their own user with a certificate.
 pub fn convert_client_auth(values: &mut Transfer) {
     let Some(from) = take_password_auth_setting(values) else { return clients(values) };
-    let is_secure = values.take_bool("auth.client.secureTransport");
-    let is_automatic = values.take_bool("auth.client.useAutoTLS");
-    values.take("auth.client.enableAuthentication");
-    if convert_existing_certificates(values, "client", Certificates::of(is_secure, is_automatic)) {
+    let switches = ["auth.client.secureTransport", "auth.client.enableAuthentication"];
+    let switched_on: Vec<&str> = switches.into_iter().filter(|path| values.take_bool(path)).collect();
+    if !switched_on.is_empty() {
+        values.set("tls.client.mode", "mutual", &switched_on.join(", "), "clients need a certificate");
+    }
+    if convert_client_certificates(values, switched_on.contains(&switches[0])) {
         let why = "set `tls.existing.operator_secret` to a certificate for `root`, then add `[auth]`";
         return values.report_not_carried_over(from, why);
     }
@@ -279,11 +283,10 @@ pub fn convert_metrics_port(values: &mut Transfer) {
 pub fn convert_annotations(values: &mut Transfer) {
     let port = values.draft.get("ports", "metrics").map_or("2381", |row| &row.value).to_owned();
     let mut pod_annotations = values.take_table("podAnnotations", "pod.annotations");
-    let metrics_annotations = values.take_table("metrics.podAnnotations", "pod.annotations");
     let service_annotations = values.take_table("service.annotations", "service.annotations");
     let mut from = if pod_annotations.is_empty() { Vec::new() } else { vec!["podAnnotations"] };
     if values.take_bool("metrics.enabled") {
-        pod_annotations.extend(metrics_annotations);
+        pod_annotations.extend(values.take_table("metrics.podAnnotations", "pod.annotations"));
         pod_annotations.insert("prometheus.io/scrape".to_owned(), "true".into());
         pod_annotations.insert("prometheus.io/port".to_owned(), port.as_str().into());
         from.push("metrics.enabled");
@@ -324,24 +327,31 @@ fn stale_scrape_port_note(values: &Transfer, annotations: &Map<String, Value>, p
 pub fn convert_network_policy(values: &mut Transfer) {
     let [is_enabled, is_open] =
         ["enabled", "allowExternal"].map(|name| values.take_bool(&format!("networkPolicy.{name}")));
-    let [namespaces, pods] = ["ingressNSMatchLabels", "ingressNSPodMatchLabels"]
-        .map(|name| values.take(&format!("networkPolicy.{name}")));
     if !is_enabled {
         return;
     }
     values.set("network.policy", true, "networkPolicy.enabled", "");
-    if !is_open {
-        let label = format!("{}-client", values.name());
-        let mut allowed = vec![json!({ "podSelector": { "matchLabels": { label: "true" } } })];
-        if let Some(namespaces) = namespaces {
+    let selectors = ["networkPolicy.ingressNSMatchLabels", "networkPolicy.ingressNSPodMatchLabels"];
+    if is_open {
+        return values.switch_off_because(&selectors, "`networkPolicy.allowExternal` is true");
+    }
+    let label = format!("{}-client", values.name());
+    let note = format!(
+        "the chart admitted pods in its own namespace that have its own label; this rule only admits pods in the \
+         stack's namespace that have the label `{label}`. Add a `namespaceSelector` for your application"
+    );
+    let mut allowed = vec![json!({ "podSelector": { "matchLabels": { label: "true" } } })];
+    match values.take(selectors[0]) {
+        Some(namespaces) => {
             let mut source = json!({ "namespaceSelector": { "matchLabels": namespaces } });
-            if let Some(pods) = pods {
+            if let Some(pods) = values.take(selectors[1]) {
                 source["podSelector"] = json!({ "matchLabels": pods });
             }
             allowed.push(source);
         }
-        values.set("network.allow_clients", allowed, "networkPolicy.allowExternal", "");
+        None => values.switch_off_because(&selectors[1..], &format!("`{}` is empty", selectors[0])),
     }
+    values.set("network.allow_clients", allowed, "networkPolicy.allowExternal", &note);
 }
 
 /// Carries over scheduled snapshots. A PVC created by the chart is not reused, because it is deleted with the
@@ -351,14 +361,16 @@ pub fn convert_snapshots(values: &mut Transfer) {
     if !values.take_bool("disasterRecovery.enabled") {
         return;
     }
-    match values.take(pvc_path).filter(|name| name != "") {
-        Some(name) => values.set("backup.claim", name, pvc_path, ""),
-        None => values.set(
-            "backup.claim",
-            format!("{}-backups", values.name()),
-            "disasterRecovery.enabled",
-            "create this PVC",
-        ),
+    // The table needs a PVC, so a name that only Helm or Flux could fill in gets a substitute.
+    match values.take(pvc_path) {
+        Some(name) if !text(&name).contains(['{', '$']) => values.set("backup.claim", name, pvc_path, ""),
+        unusable => {
+            if unusable.is_some() {
+                values.report_not_carried_over(pvc_path, UNRENDERED_TEMPLATE);
+            }
+            let name = format!("{}-backups", values.name());
+            values.set("backup.claim", name, "disasterRecovery.enabled", "create this PVC");
+        }
     }
     values.set(
         "backup.image",
