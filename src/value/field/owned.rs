@@ -89,9 +89,11 @@ impl FromStr for Owned {
 
     fn from_str(typed: &str) -> Result<Self, String> {
         let parts = typed.split_once(':').and_then(|(object, rest)| {
-            // A manager's name has no `@`, but an annotation's key can.
-            let (field, manager) = rest.rsplit_once('@')?;
-            Some([object, field, manager])
+            // A manager's name can have an `@`, and so can the key of a list item, which is in brackets.
+            let is_outside_brackets =
+                |at: &usize| rest[..*at].matches('[').count() <= rest[..*at].matches(']').count();
+            let at = rest.match_indices('@').map(|(at, _)| at).find(is_outside_brackets)?;
+            Some([object, &rest[..at], &rest[at + 1..]])
         });
         match parts {
             Some(parts @ [object, field, manager])
@@ -122,8 +124,8 @@ mod tests {
         assert_eq!(read(shown), Ok(shown.to_owned()));
         let replicas = Ok("StatefulSet/orders:spec.replicas@kubectl".to_owned());
         assert_eq!(read("statefulset/etcd-orders/orders:.spec.replicas@kubectl"), replicas);
-        let mail = "Service/orders:metadata.annotations.me@example.com@helm";
-        assert_eq!(mail.parse::<Owned>().unwrap().manager, "helm");
+        let mail = "StatefulSet/orders:spec.template.spec.volumes[name=\"a@b\"].name@ops@example.com";
+        assert_eq!(mail.parse::<Owned>().unwrap().manager, "ops@example.com");
         for no_field in ["spec.replicas", "StatefulSet/orders", "StatefulSet/orders:spec.replicas@", ""] {
             let refused = no_field.parse::<Owned>().unwrap_err();
             assert!(refused.contains("KIND/NAME:FIELD@MANAGER"), "{refused}");
