@@ -213,6 +213,11 @@ pub fn desired(stack: &Stack) -> Desired {
 }
 
 impl Desired {
+    /// Hashes the settings of the stack file.
+    pub(crate) fn stack_hash(&self) -> String {
+        crate::value::canonical::sha256(&serde_json::json!(self.stack))
+    }
+
     /// Whether each member needs its own node.
     pub fn needs_a_node_each(&self) -> bool {
         let placement = &self.stack.placement;

@@ -32,6 +32,7 @@
 //! commands      completes the commands that a plan suggests
 //! finish        turns all inputs into a plan that nothing can edit
 //! remedy        advises the next step for an unhealthy cluster
+//! advised       adds the adviser's next step to a plan that the cluster's health blocks
 //! guard         decides which repairs the guard makes automatically, and when
 //! ```
 
@@ -58,6 +59,7 @@ use crate::{
 };
 
 mod actions;
+mod advised;
 mod approval;
 mod check;
 pub mod commands;
@@ -91,6 +93,8 @@ pub use crate::world::step::{
     Action, Cost, Expects, IssueReason, MovePart, NewestSnapshot, Placeholder, Precondition, RestartReason,
     SnapshotFile, Step, Tally, Wait,
 };
+pub(crate) use advised::advice_for;
+pub use advised::plan;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
@@ -108,7 +112,7 @@ pub(crate) use data::{
 };
 pub use ending::destroy::takes_pvcs_along;
 pub use ending::end_of_stack::deletes;
-pub use finish::{Caller, PlanInputs, PlannedFile, plan};
+pub use finish::{Caller, PlanInputs, PlannedFile};
 pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub use model::access_update::{AccessUpdate, RecordDestination, Recovered};
@@ -148,10 +152,7 @@ pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
 pub(crate) use ownership::renamed_stack::may_be_renamed;
 pub use ownership::renamed_stack::renamed;
-pub(crate) use remedy::{
-    Advice, advice, fallback_remedy, investigate_restarts, may_stop_restarts, rollback_caveat,
-    unhealthy_template_difference,
-};
+pub(crate) use remedy::{Advice, advice, fallback_remedy, rollback_caveat, unhealthy_template_difference};
 pub use remedy::{LastResort, Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};

@@ -30,6 +30,7 @@ pub(crate) mod point;
 pub(crate) mod policy_delay;
 pub mod pvc_metadata;
 pub mod quantity;
+pub mod reason;
 pub mod recipient;
 pub(crate) mod references;
 pub mod repair;

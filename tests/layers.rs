@@ -42,6 +42,7 @@ const VALUES: &[&str] = &[
     "point",
     "policy_delay",
     "quantity",
+    "reason",
     "recipient",
     "references",
     "repair",
@@ -200,6 +201,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     (
         "execute",
         &[
+            "roster",
             "rules",
             "step",
             "plan",
@@ -330,7 +332,7 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
     ("policy_delay", &[]),
     ("shell", &[]),
     ("url", &["object"]),
-    ("hook", &["command", "object", "shell"]),
+    ("hook", &["command", "object", "reason", "shell"]),
     ("command", &["intent", "shell"]),
     ("message", &["command", "shell"]),
     ("unreached", &["object", "policy_delay"]),
@@ -430,6 +432,7 @@ const WITHIN_PLAN: &[&str] = &[
     "commands",
     "finish",
     "remedy",
+    "advised",
     "guard",
 ];
 
@@ -560,6 +563,28 @@ fn planner_submodules_import_only_submodules_listed_before_them() {
             wrong.map(|path| format!("{} must not use `{}`", source.name(), path.join("::")))
         },
     ));
+}
+
+#[test]
+fn only_one_module_spells_the_reasons_of_kubernetes() {
+    let reasons = [
+        "CrashLoopBackOff",
+        "ImagePullBackOff",
+        "OOMKilled",
+        "ContainerCreating",
+        "FailedMount",
+        "FailedCreate",
+    ];
+    assert_no_violations(
+        sources()
+            .iter()
+            .filter(|source| !source.module.iter().any(|name| name == "tests" || name == "fake"))
+            .filter_map(|source| {
+                let code = source.text.split("mod tests {").next()?;
+                let reason = reasons.iter().find(|reason| code.contains(&format!("\"{reason}\"")))?;
+                Some(format!("{} spells {reason}: use `value::reason::Reason`", source.name()))
+            }),
+    );
 }
 
 #[test]

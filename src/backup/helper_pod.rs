@@ -6,6 +6,7 @@ use super::{error::Error, snapshot};
 use crate::{
     clients::{etcd, input, kubernetes::Reader, tunnel},
     desired::{PROGRESS_PORT, RECEIVER},
+    value::reason::Reason,
     value::{
         limit,
         object::{Object, ObjectKey},
@@ -145,7 +146,7 @@ async fn try_send_snapshot(reader: &Reader, pod: &ObjectKey, file: &Path) -> Res
 /// Describes why a pod has not started, and fails if a Secret is missing.
 async fn describe_pending(reader: &Reader, pod: &Object, why: String) -> Result<String, Error> {
     let events = reader.pod_and_pvc_events(pod).await;
-    if let Some(failure) = events.iter().find(|event| event.reason == "FailedMount")
+    if let Some(failure) = events.iter().find(|event| event.reason == Reason::FailedMount)
         && failure.message.contains("secret \"")
         && failure.message.ends_with("not found")
     {

@@ -76,7 +76,8 @@ fn sort_changes(records: &Records, prefix: &Key, dir: PathBuf, meter: &Meter) ->
         meter.add(written.encoded.len());
         revision = revision.max(changed_at);
         let key = &written.record.key;
-        if !key.starts_with(&prefix.0) {
+        // A restore raises the revision with a record that has no key.
+        if key.is_empty() || !key.starts_with(&prefix.0) {
             return Ok(());
         }
         let value_bytes = u32::try_from(written.record.value.len()).map_err(|_| Error::Unreadable)?;

@@ -20,9 +20,8 @@ use crate::{
     clients::kubernetes::{self, Reader},
     desired::{Desired, desired},
     plan::{
-        Advice, Intent, Plan, PlanInputs, advice,
+        Advice, Intent, Plan, PlanInputs, advice_for,
         commands::Found,
-        plan,
         reads::{self, Read, Reads},
     },
     stack::Stack,
@@ -51,16 +50,7 @@ impl Planned {
     /// Suggests a fix if the plan is blocked or would leave the cluster unhealthy. `intent` must be the intent that the
     /// plan was made for.
     pub(crate) fn advice(&self, intent: &Intent, now: Timestamp) -> Option<Advice> {
-        let Planned { plan: made, desired, observed } = self;
-        if *intent == Intent::default() {
-            return advice(desired, observed, made, now);
-        }
-        let is_stuck = !made.blocked.is_empty() && intent.end.is_none() && made.against.is_none();
-        if !is_stuck {
-            return None;
-        }
-        let plain_plan = plan(PlanInputs::new(desired, observed, &Intent::default(), now));
-        advice(desired, observed, &plain_plan, now)
+        advice_for(PlanInputs::new(&self.desired, &self.observed, intent, now), &self.plan)
     }
 
     /// Returns what is needed to plan a suggested command.

@@ -51,6 +51,7 @@ pub async fn execute<W: World>(
         is_on_peer_service: peer_service
             .is_some_and(|service| service.annotation(TEMPLATE_ANNOTATION).is_some()),
         terms: terms.clone(),
+        timed_out_on: None,
     };
 
     // A rollback may end an outage, so the outage is only reported afterwards.

@@ -89,7 +89,8 @@ impl Commands {
     }
 }
 
-/// Plans the command and appends the `--allow` flags that it needs. Adds nothing if that plan is blocked.
+/// Plans the command and appends the `--allow` flags that it needs. If that plan is blocked, a replacement is followed
+/// by the reason, and any other command is left as it is.
 ///
 /// A command that gains `--allow-rollback` is followed by a note about the writes that it would lose. A command on a
 /// line of its own has no room for that note, so it gets no flags at all.
@@ -100,6 +101,10 @@ fn add_allowances(command: &mut Command, Found { desired, observed, now }: Found
     }
     let plan = draft(desired, observed, intent, now);
     if !plan.is_applicable() {
+        if let Some(blocked) = plan.blocked.first().filter(|_| !intent.replace.is_empty()) {
+            let note = format!("is blocked for now: {}", blocked.reason.text());
+            *command = command.clone().with_allowances(Vec::new(), Some(note));
+        }
         return;
     }
     let grants = plan.grants();

@@ -17,7 +17,7 @@ use super::{
     },
     objects::{
         between_moves::with_live_membership,
-        dry_runs::{next_pod, next_pvc},
+        dry_runs::{dry_run_of_next_pod, next_pvc},
         immutable::{self, Unchangeable},
         recreate::{self, Recreated},
     },
@@ -187,8 +187,9 @@ pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<
 /// Returns an error for each dry run of the next pod or PVC that could not be performed.
 fn failed_dry_runs(context: PlanContext<'_>) -> impl Iterator<Item = FailedRead> {
     let PlanContext { desired, observed, .. } = context;
-    let next = next_pod(desired, &observed.live).into_iter().chain(next_pvc(desired, &observed.live));
-    next.map(|object| object.key).filter_map(|key| match observed.dry_runs.get(&key)? {
+    let pod = dry_run_of_next_pod(desired, observed).map(|(key, _)| key);
+    let pvc = next_pvc(desired, &observed.live).map(|pvc| pvc.key);
+    pod.into_iter().chain(pvc).filter_map(|key| match observed.dry_runs.get(&key)? {
         DryRun::Failed(reason) => Some(FailedRead::check(format!("`{key}`"), reason)),
         _ => None,
     })

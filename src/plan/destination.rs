@@ -420,7 +420,8 @@ impl ChartPvc {
         if needed <= self.free || !plan.steps.iter().any(Step::saves_snapshot) {
             return;
         }
-        let [needed, free] = [needed, self.free].map(Quantity::in_mebibytes);
+        let needed = Quantity::in_mebibytes(needed);
+        let free = Quantity::in_whole_mebibytes(self.free);
         let pvc = &self.name;
         plan.blocked.push(Blocked::because(
             Code::NoSnapshot,

@@ -7,13 +7,11 @@
 use std::collections::BTreeSet;
 
 use jiff::{SignedDuration, Timestamp};
-use serde_json::json;
 
-use super::{Code, Draft, WarningCode, objects::adjust::has_settings_of};
+use super::{Draft, WarningCode, objects::adjust::has_settings_of};
 use crate::{
     desired::Desired,
     value::{
-        canonical::sha256,
         command::Command,
         member::Role,
         message::{Message, message},
@@ -38,11 +36,6 @@ pub(super) const KEEP_SIZE: &str = "`storage.size`, because a volume can never s
 /// Returns the journal's record of changes to the pod template.
 pub(crate) fn read_record(live: &Live) -> TemplateRecord {
     live.journal.found().map_or_default(|journal| journal.template_change.clone())
-}
-
-/// Hashes the settings of a stack file.
-pub(super) fn stack_hash(desired: &Desired) -> String {
-    sha256(&json!(desired.stack))
 }
 
 /// The members that have been down since their pod template changed.
@@ -103,7 +96,7 @@ impl<'a> FailedStart<'a> {
 
     /// Whether the stack file is back to what it was before the change.
     pub fn is_file_reverted(&self) -> bool {
-        self.trial.previous_stack == Some(stack_hash(self.desired))
+        self.trial.is_reverted_by(&self.desired.stack_hash())
     }
 
     pub fn names(&self) -> String {
@@ -123,7 +116,7 @@ impl<'a> FailedStart<'a> {
     }
 
     /// If the edit must not be reverted as a whole, says which settings have to stay, and why.
-    fn settings_to_keep(&self) -> Option<String> {
+    pub fn settings_to_keep(&self) -> Option<String> {
         let mut pods = self.live.pods.found().into_iter().flatten();
         let has_run = pods.any(|pod| has_new_template(&self.trial, pod) && !has_never_started(pod));
         let settings = [
@@ -223,45 +216,22 @@ fn is_down_with_sound_volume(member: &MemberFacts<'_>) -> bool {
     member.record.is_some() && !is_learner && member.response().is_none() && !has_fault
 }
 
-/// Tells the user to wait or to revert if a plan meets a member that a run has restarted. The usual help for an
-/// unhealthy cluster is replaced, because it suggests repairs that would delete a sound volume.
-pub(super) fn add_advice(
-    plan: &mut Draft,
-    desired: &Desired,
-    live: &Live,
-    roster: &Roster<'_>,
-    now: Timestamp,
-) {
-    let failed = FailedStart::find(desired, live, roster)
-        .filter(|failed| !failed.is_addressed_by(plan) && !failed.is_file_reverted());
-    let help = match (&failed, restarting_member(desired, live, roster, now)) {
-        (_, Some(name)) => {
-            message!(
-                "{name} is restarting for the unfinished run. Wait until its pod is Ready, and then apply \
-                 again",
-                name
-            )
-        }
-        (Some(failed), None) => {
-            message!("{problem}: {fix}", problem = failed.describe(), fix = failed.describe_fix())
-        }
-        (None, None) => return,
-    };
-    if failed.is_some_and(|failed| failed.has_errors())
+/// Warns if an applicable plan leaves members down that cannot start with a run's pod template.
+pub(super) fn add_warning(plan: &mut Draft, desired: &Desired, live: &Live, roster: &Roster<'_>) {
+    if let Some(failed) = FailedStart::find(desired, live, roster)
+        && failed.has_errors()
+        && !failed.is_addressed_by(plan)
+        && !failed.is_file_reverted()
         && plan.is_applicable()
         && plan.resolved_intent.end.is_none()
     {
-        plan.warnings.push(WarningCode::FailedStart.warning(help.clone()));
-    }
-    for blocked in &mut plan.blocked {
-        if blocked.is(Code::Unhealthy) || blocked.is(Code::NoQuorum) {
-            blocked.help = Some(help.clone().into());
-        }
+        let text = message!("{problem}: {fix}", problem = failed.describe(), fix = failed.describe_fix());
+        plan.warnings.push(WarningCode::FailedStart.warning(text));
     }
 }
 
 /// Returns the only member that is down, if an unfinished run has deleted its pod and the new pod shows no errors.
-fn restarting_member<'a>(
+pub(super) fn restarting_member<'a>(
     desired: &Desired,
     live: &Live,
     roster: &'a Roster<'_>,

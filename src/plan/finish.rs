@@ -1,6 +1,6 @@
 //! Turns everything that a plan depends on into a finished [`Plan`].
 //!
-//! `plan`, `apply`, offline plans and the guard all call [`plan`], and differ only in their [`PlanInputs`].
+//! `plan`, `apply`, offline plans and the guard all come here, and differ only in their [`PlanInputs`].
 
 use std::collections::BTreeSet;
 
@@ -94,8 +94,8 @@ impl<'a> PlanInputs<'a> {
     }
 }
 
-/// Plans the changes from the observed state to the desired state.
-pub fn plan(inputs: PlanInputs<'_>) -> Plan {
+/// Like [`plan`](super::plan()), but does not ask the adviser, which makes plans of its own.
+pub(super) fn plan_without_advice(inputs: PlanInputs<'_>) -> Plan {
     let PlanInputs { desired, observed, intent, now, against, file, caller, guard_counters } = inputs;
     let Drafted { mut plan, accepted, dry_runs } = make::draft_for_approval(desired, observed, intent, now);
     if let Some(counters) = guard_counters {

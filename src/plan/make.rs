@@ -153,7 +153,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     super::stops::check(plan, desired, observed, &roster, now);
     wrong_volumes::check(plan, desired, &observed.live, &roster);
     restore::rebuild::add_findings(plan, desired, &observed.live);
-    super::failed_start::add_advice(plan, desired, &observed.live, &roster, now);
+    super::failed_start::add_warning(plan, desired, &observed.live, &roster);
     if let Some(warning) = super::rollback::repeated_failure_warning(plan, desired, &observed.live) {
         plan.warnings.push(warning);
     }

@@ -312,12 +312,13 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     let may_have_helper_pods = cron_jobs.iter().any(|key| observed.live.object(key).is_some())
         || desired.stack.backup_pvc_name().is_some()
         || observed.live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
+    let has_backups = streamer.is_some() || observed.live.object(&desired.names.backup()).is_some();
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
     let mut reads = select_reads([
         (Slices, has_service),
         (Policies, has_service && observed.live.network.policies == Fetched::NotRead),
         (Rejections, has_service && desired.uses_tls()),
-        (Snapshots, is_streamer_unavailable && observed.live.snapshots.effort.is_none()),
+        (Snapshots, has_backups && observed.live.snapshots.effort.is_none()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
         (Jobs, may_have_helper_pods),

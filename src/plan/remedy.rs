@@ -24,9 +24,9 @@ use serde::Serialize;
 use super::{
     Blocked, Code, Help, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
+    finish::plan_without_advice,
     model::{context::PlanContext, facts::foreign_data_dir_field_owners},
     ownership::restored,
-    plan,
 };
 use crate::{
     desired::Desired,
@@ -64,7 +64,6 @@ pub(crate) use advice::Advice;
 pub use advice::LastResort;
 pub(crate) use caveats::rollback as rollback_caveat;
 pub(crate) use last_resort::fallback_remedy;
-pub(crate) use restarting::{investigate_restarts, may_stop_restarts};
 pub(crate) use template::describe_difference as unhealthy_template_difference;
 
 /// What to do next.
@@ -132,6 +131,11 @@ impl Remedy {
         }
     }
 
+    /// Describes the values of a [`Remedy::Edit`], as a phrase that follows "set".
+    pub(crate) fn describe_values(set: &BTreeMap<String, String>) -> Message {
+        Message::join(set.iter().map(|(key, value)| message!("`{key}` to \"{value}\"", key, value)), " and ")
+    }
+
     /// Returns the remedy's text, followed by the texts of its choices.
     pub fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
         let messages: Vec<&mut Message> = match self {
@@ -192,6 +196,13 @@ pub(crate) fn advice(
         ..PlanContext::new(desired, observed, roster, resolved_intent, now)
     };
     order::first_matching_advice(context, plain_plan)
+}
+
+/// Advises replacing one member. If that plan is blocked, says why instead.
+fn advise_replacing(context: PlanContext<'_>, name: &str) -> Remedy {
+    let intent = Intent { replace: [name.to_owned()].into(), ..Intent::default() };
+    PlannedAdvice::plan_with_needed_flags(context, intent)
+        .into_single_remedy(format!("deletes the data of {name}, and rebuilds it from the other members"))
 }
 
 /// Advises `--adopt-restored` if a backup tool such as Velero has restored the stack's objects or PVCs, and the cluster
@@ -362,8 +373,8 @@ fn advise_repair(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> 
 
 /// Returns a blocker's help, with the blocking reason in front of its advice.
 fn blocker_help(Blocked { reason, help, .. }: &Blocked) -> Help {
-    let Help { advice, last_resort } = help.clone().unwrap_or_else(|| Message::default().into());
-    Help { advice: message!("{reason}; {advice}", reason, advice), last_resort }
+    let Help { advice, last_resort, .. } = help.clone().unwrap_or_else(|| Message::default().into());
+    Help { advice: message!("{reason}; {advice}", reason, advice), last_resort, next_step: None }
 }
 
 /// Joins a blocking reason and its whole help, including any last resort.
@@ -403,10 +414,16 @@ impl PlannedAdvice {
         }
         loop {
             let before = intent.clone();
-            let plan = plan(PlanInputs::new(context.desired, context.observed, &intent, context.now));
+            let plan =
+                plan_without_advice(PlanInputs::new(context.desired, context.observed, &intent, context.now));
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::CaLost));
+            // An unfinished `--maintain` needs every member, so it has to wait until the lost ones are replaced.
+            intent.abandon |= !intent.replace.is_empty()
+                && !intent.maintain
+                && plan.resolved_intent.maintain
+                && plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
             intent
                 .take
                 .extend(plan.blocked.iter().filter_map::<Owned, _>(causes::conflicting_replicas_field));
@@ -448,8 +465,8 @@ impl PlannedAdvice {
             let why =
                 plan.blocked.first().map_or_else(|| "not everything could be read".into(), blocker_help);
             let advice = message!(
-                "{apply} would help, but is blocked: {why}",
-                apply = Command::apply(intent),
+                "{plan} shows a repair, but it is blocked: {why}",
+                plan = Command::plan(intent),
                 why = why.advice
             );
             return Help { advice, ..why }.into();

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 
 use super::{
     Action, Blocked, Check, CheckKind, CheckOutcome, Code, Draft, Fact, RestartReason, Step, Wait, Warning,
-    WarningCode, model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::mismatch,
+    WarningCode, model::blocked::NOBODY_ASKED, objects::dry_runs::dry_run_of_next_pod, trust::mismatch,
 };
 use crate::{
     desired::{Desired, Names, ORDINALS},
@@ -250,9 +250,7 @@ fn ordinal_to_dry_run(observed: &Observed, stops: &[MemberStop]) -> Option<usize
 /// A plan that adds pods or changes the pod template has its own dry run. We prefer that one, because it uses
 /// the template that the members will restart with.
 fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[MemberStop]) -> Option<&'a DryRun> {
-    if let Some(pod) = next_pod(desired, &observed.live)
-        && let Some(response) = observed.dry_runs.get(&pod.key)
-    {
+    if let Some((_, response)) = dry_run_of_next_pod(desired, observed) {
         return Some(response);
     }
     let ordinal = ordinal_to_dry_run(observed, stops)?;

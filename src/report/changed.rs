@@ -52,7 +52,14 @@ pub fn recent_changes(
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();
         let who = by.map_or_default(|by| format!(", by {}", by.manager));
-        let text = format!("`{}` of {}{who}", field.path, Named::from(&field.object));
+        // An image is the one value that is known to be short, and never secret.
+        let images = match (&field.applied, &field.now) {
+            (Some(Value::String(old)), Some(Value::String(new))) if field.path.ends_with(".image") => {
+                format!(", from {old} to {new}")
+            }
+            _ => String::new(),
+        };
+        let text = format!("`{}` of {}{images}{who}", field.path, Named::from(&field.object));
         changes.push(Changed { at: by.and_then(|by| by.time.as_ref()?.parse().ok()), text });
     }
     let gone = drift.iter().flat_map(|drift| &drift.gone);

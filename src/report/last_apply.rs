@@ -49,7 +49,13 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         let all = run.steps.all;
         let done = run.steps.done;
         let (what, help) = describe_unfinished_run(run);
-        return Err((format!("{what} is unfinished, with {done} of {all} steps done"), help));
+        // The journal only counts the steps of the current phase, and `--restore previous` has two.
+        let progress = if done == all && journal.is_restoring_previous() {
+            "its second phase left".to_owned()
+        } else {
+            format!("{done} of {all} steps done")
+        };
+        return Err((format!("{what} is unfinished, with {progress}"), help));
     };
     let destroyed = run.resolved_intent.end == Some(Ending::Destroy);
     if run.stack.is_empty() && !destroyed {

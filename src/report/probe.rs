@@ -239,12 +239,14 @@ pub fn diagnose_attempts(
     }
     if probed.has_failed() {
         let drift = changed::by_others(desired, observed).map(|(drift, _)| drift);
-        let egress = applying.into_iter().map(|policy| changed::describe_policy_change(policy, "this pod"));
+        let egress = applying.iter().map(|policy| changed::describe_policy_change(policy, "this pod"));
         probed.changed = changed::keep_newest_changes(
             egress.chain(changed::recent_changes(desired, observed, drift.as_ref(), now)).collect(),
         );
         probed.next = advice::advise_reverting_edit(probing, &probed, now).or_else(|| {
-            Some(Remedy::ByHand { what: advice::describe_next_step(probing, &probed, &outcomes, now) })
+            Some(Remedy::ByHand {
+                what: advice::describe_next_step(probing, &probed, &outcomes, &applying, now),
+            })
         });
     } else if probed.has_passed() {
         probed.next = Some(Remedy::ByHand { what: advice::describe_step_after_passing(probing, &probed) });

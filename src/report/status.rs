@@ -50,6 +50,7 @@ mod monitoring;
 pub(super) mod rejected;
 mod schedule;
 mod slowness;
+mod stored;
 mod streamer;
 mod trust;
 mod zones;
@@ -58,6 +59,7 @@ pub(crate) use crate::world::observed::Clue;
 use advice::{RunState, Situation};
 pub use attention::SOON;
 pub use member::members;
+pub use stored::StoredBackups;
 
 /// The status of a cluster at one point in time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -108,6 +110,9 @@ pub struct ClusterStatus {
     pub application_secrets: BTreeMap<ObjectKey, &'static str>,
     /// When a scheduled backup last succeeded. `None` if backups are not scheduled or have never succeeded.
     pub last_backup: Option<Timestamp>,
+    /// What is in the store. Omitted unless a scheduled or continuous backup has succeeded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stored_backups: Option<StoredBackups>,
     /// Whether the bucket has every write that is older than 30 s. Omitted unless `backup.continuous` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub continuous_backup: Option<bool>,
@@ -210,7 +215,7 @@ pub struct MemberStatus {
     pub leader: Option<bool>,
     /// Whether the member responds, agrees on the leader and reports no error. `None` if unknown.
     pub healthy: Option<bool>,
-    /// The member's problem, as a phrase that follows its name, such as `is starting`.
+    /// The member's problem, as a phrase that follows its name, such as `has not started`.
     pub problem: Option<String>,
     /// The proven cause of the problem, or a statement that the cause is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -368,6 +373,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         address: live.object(&desired.names.client_service()).map(|_| desired.client_service_url()),
         application_secrets: BTreeMap::new(),
         last_backup: last_backup_time(desired, live),
+        stored_backups: None,
         continuous_backup: None,
         guard_repairs: live
             .object(&desired.names.guard(Kind::ConfigMap))
@@ -467,7 +473,7 @@ fn lock_and_outage_notes(
         }
         _ => outage,
     };
-    let help = outage.and_then(|blocked| blocked.help.as_ref()).map(Help::message);
+    let help = outage.and_then(|blocked| blocked.help.as_ref()).map(Help::without_next_step);
     note.map(Message::from).into_iter().chain(help).collect()
 }
 

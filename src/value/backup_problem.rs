@@ -75,3 +75,14 @@ impl fmt::Display for KeptForever {
         }
     }
 }
+
+/// Says what to do if `error` is about the certificate of the bucket's server. `trust` says where its CA belongs.
+pub fn explain_certificate_error(error: &str, trust: &str) -> Option<String> {
+    if error.contains("not valid for name") {
+        Some("the certificate of the bucket's server is for another name: correct `backup.endpoint`, or that certificate".to_owned())
+    } else if error.contains("UnknownIssuer") || error.contains("BadSignature") {
+        Some(format!("the certificate of the bucket's server is not trusted: {trust}"))
+    } else {
+        error.contains("peer certificate").then(|| "check the certificate of the bucket's server".to_owned())
+    }
+}

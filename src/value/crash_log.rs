@@ -45,6 +45,8 @@ const TOO_NEW: &str =
     "its data was written by a newer version of etcd: set `cluster.version` to that version";
 const SHARED_DATA: &str = "its volume already has etcd data in the directory `data`, which this cluster \
     does not use. Check whose data that is, then give the member an empty volume";
+const UNKNOWN_FLAG: &str =
+    "this version of etcd does not know one of its flags: check the image, and any `etcd.extra_args`";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 /// The error that a new member exits with if it cannot fetch the member list from any peer.
@@ -125,7 +127,7 @@ const CRASH_PATTERNS: &[Pattern] = &[
         None,
     ),
     ("address already in use", "another process is using its port: check `[ports]`", None),
-    ("flag provided but not defined", BAD_FLAGS, None),
+    ("flag provided but not defined", UNKNOWN_FLAG, None),
     ("for flag -", BAD_FLAGS, None),
     ("failed to verify flags", BAD_FLAGS, None),
 ];

@@ -2,6 +2,7 @@
 //!
 //! A member that this tool configures has no hook and no `exec` probe, so nothing of ours is hidden.
 
+use crate::value::reason::Reason;
 use serde_json::{Value, json};
 
 use super::{
@@ -14,9 +15,6 @@ const PROBES: [&str; 3] = ["/livenessProbe", "/readinessProbe", "/startupProbe"]
 
 /// How the kubelet begins the result of a failed HTTP or TCP probe.
 const NETWORK_PROBE_RESULTS: [&str; 3] = ["Get \"", "HTTP probe failed", "dial tcp"];
-
-/// The termination reasons of a container whose command the runtime could not start.
-const START_FAILURES: [&str; 2] = ["StartError", "ContainerCannotRun"];
 
 /// Precedes the latest message once the kubelet has merged many similar Events into one.
 const COMBINED_EVENTS_PREFIX: &str = "(combined from similar events): ";
@@ -99,7 +97,8 @@ pub(crate) fn redact_container_status(container: &mut Value) {
         let Some(state) = container.pointer_mut(place) else { continue };
         let reason = state["reason"].as_str().unwrap_or_default();
         // Once a process has run, the termination message is its own output, from which faults are diagnosed.
-        let is_from_kubelet = place == "/state/waiting" || START_FAILURES.contains(&reason);
+        let is_from_kubelet = place == "/state/waiting"
+            || matches!(reason.into(), Reason::StartError | Reason::ContainerCannotRun);
         if let Some(message) = state["message"].as_str().filter(|_| is_from_kubelet) {
             state["message"] = json!(redact_kubelet_message(reason, message));
         }

@@ -106,6 +106,11 @@ impl Quantity {
         Self::from_bytes(bytes.div_ceil(MEBI).saturating_mul(MEBI))
     }
 
+    /// Like [`in_mebibytes`](Self::in_mebibytes), but rounds down, as free space has to be.
+    pub const fn in_whole_mebibytes(bytes: u64) -> Self {
+        Self::from_bytes(bytes >> 20 << 20)
+    }
+
     /// Returns the value in bytes, rounded up; 0 if it is negative.
     pub fn bytes(&self) -> u64 {
         u64::try_from(divide_away_from_zero(self.billionths, ONE)).unwrap_or(0)

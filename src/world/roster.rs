@@ -19,10 +19,12 @@ use crate::{
 };
 
 mod compared;
+mod condition;
 mod diagnosis;
 mod endpoints;
 mod unreached;
 
+pub(crate) use condition::{Condition, PodFacts};
 pub(crate) use diagnosis::DataLossProof;
 use diagnosis::Diagnosis;
 pub(crate) use endpoints::{Endpoint, Mismatch};

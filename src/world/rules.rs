@@ -7,7 +7,7 @@ pub(crate) mod admission;
 pub(crate) mod backup_choice;
 pub(crate) mod causes;
 pub(crate) mod certificates;
-pub(crate) mod damage;
+pub mod damage;
 pub(crate) mod finalizers;
 pub mod health;
 pub(crate) mod leftovers;

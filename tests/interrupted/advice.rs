@@ -14,6 +14,9 @@
 //! holds. `Next:` must therefore never delete a PVC or node with kubectl, destroy the last copy of a write,
 //! or start a recovery when waiting or recreating pods would be enough.
 //!
+//! Nor may it delete the last sound copy if a member has wrong values. A replacement that a blocked plan or a failed run
+//! suggests must not be blocked either.
+//!
 //! By default a sample of the scenarios runs. Environment variables change the selection:
 //!
 //! - `WORLDS=n` runs about n scenarios, and `WORLDS=all` runs all of them.
@@ -54,6 +57,8 @@ enum End {
     /// Some PVCs are being deleted, and no member answers. Only their own pods can read those PVCs. The
     /// runbook says how, but is not followed here.
     CopyByHand,
+    /// The members' data differs, and no majority agrees. The user has to choose a backup.
+    ChooseBackup,
 }
 
 /// Someone on call, who knows nothing but what the tool prints.
@@ -88,6 +93,10 @@ impl OnCall {
             return Err(format!("no next step in\n{text}"));
         }
         self.require_harmless(last.unwrap_or_default())?;
+        let restart = world.plan_with(&Intent { restart: true, ..Intent::default() });
+        for blocked in plan.blocked.iter().chain(&restart.blocked) {
+            require_replacements_work(world, &blocked.help_message().text())?;
+        }
         self.before_next = Some(world.clone());
         let advice = match last {
             _ if let Some(resort) = &status.last_resort
@@ -146,6 +155,9 @@ impl OnCall {
                 (0..state.urls.len()).filter_map(|ordinal| state.on_volume(ordinal)).flatten().copied(),
             )
         });
+        if has_sound_volume(before) && !has_sound_volume(&self.world) {
+            return Err("`Next:` deleted the last sound copy".to_owned());
+        }
         let is_saved = |key: &u64| self.world.read().snapshots.values().any(|keys| keys.contains(key));
         lost.retain(|key| !kept.contains(key) && !is_saved(key) && before.read().acknowledged.contains(key));
         if lost.is_empty() { Ok(()) } else { Err(format!("`Next:` deleted the last copy of {lost:?}")) }
@@ -197,6 +209,7 @@ impl OnCall {
         loop {
             // Long enough for a member to have tried again.
             self.world.let_time_pass(45);
+            self.world.by_hand(crate::simulator::State::check_hashes);
             self.require_writes_survived()?;
             // The clients stay stopped after a last backup.
             if !self.advice_given.last().is_some_and(|(line, _)| line.contains("Stop the clients, and run")) {
@@ -215,6 +228,7 @@ impl OnCall {
             match line.split_whitespace().collect::<Vec<_>>().as_slice() {
                 ["No", "copy" | "copy:", ..] => return Ok(End::NoCopy),
                 _ if line.contains("Copying a member's database") => return Ok(End::CopyByHand),
+                ["Next:", "restore", "a", "backup", ..] => return Ok(End::ChooseBackup),
                 ["Next:", "in", "orders.toml,", "set", ..] => {
                     self.edit(&line);
                     continue;
@@ -361,6 +375,36 @@ impl OnCall {
     }
 }
 
+/// Whether some volume has data without wrong values. Always `true` if no member has ever had any.
+fn has_sound_volume(world: &Simulator) -> bool {
+    let state = world.read();
+    let is_sound = |ordinal| state.on_volume(ordinal).is_some() && state.hash_of(ordinal).hash == 0;
+    state.problems.wrong_values.is_empty() || (0..state.urls.len()).any(is_sound)
+}
+
+/// Fails if the text suggests a `--replace` whose plan is blocked.
+fn require_replacements_work(world: &Simulator, text: &str) -> Result<(), String> {
+    let commands = text.split('`').filter_map(|quoted| quoted.strip_prefix("etcdctl-stack apply FILE "));
+    for flags in commands.filter(|flags| flags.starts_with("--replace")) {
+        let plan = world.plan_with(&intent(&Vec::from_iter(flags.split(' ')))?);
+        if !plan.is_applicable() {
+            return Err(format!("`{flags}` is blocked by {:?}, but is suggested in: {text}", reasons(&plan)));
+        }
+    }
+    Ok(())
+}
+
+/// Runs a restart that was planned before the faults, and checks what the run suggests if it fails.
+fn check_failed_run(before: &Simulator, after: &Simulator) -> Result<(), String> {
+    let world = after.clone();
+    let plan = before.plan_with(&Intent { restart: true, ..Intent::default() });
+    let Ended::Report(Report { outcome: Outcome::Stopped { reason, details, .. }, .. }) = world.run(&plan)
+    else {
+        return Ok(());
+    };
+    details.iter().chain([&reason]).try_for_each(|text| require_replacements_work(&world, &text.text()))
+}
+
 /// Whether the world has a leader after its unready pods were deleted, and some minutes have passed.
 fn heals_with_new_pods(world: Simulator) -> bool {
     let mut unready: Vec<usize> = world.read().pods.keys().copied().collect();
@@ -387,6 +431,7 @@ fn intent(flags: &[&str]) -> Result<Intent, String> {
             }
             "--recover" => intent.restore = Some(Restore::Survivors),
             "--maintain" => intent.maintain = true,
+            "--abandon" => intent.abandon = true,
             "--allow-new-certificates" => intent.allow_new_certificates = true,
             "--allow-data-loss" => drop(value()),
             "--allow-downtime" | "--allow-rollback" => {}
@@ -414,8 +459,8 @@ fn in_use(members: usize, has_snapshot: bool) -> Simulator {
 }
 
 /// What happens to someone who is paged after these faults.
-fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
-    let world = world.clone();
+fn paged(healthy: &Simulator, faults: &[Incident]) -> Result<End, String> {
+    let world = healthy.clone();
     world.state.borrow_mut().rules.downtime = true;
     for fault in faults {
         // The last write has only reached a quorum.
@@ -423,6 +468,7 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
         fault.befalls(&world);
         world.let_time_pass(15);
     }
+    check_failed_run(healthy, &world).map_err(|why| format!("{faults:?}: {why}"))?;
     let left = {
         let mut state = world.state.borrow_mut();
         state.rules.lost_before = state.lost_keys().len();
@@ -451,6 +497,16 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
         let missing = left.iter().filter(|key| !has.keys.contains(key)).count();
         match end {
             End::Healthy(_) if missing > 0 => Err(format!("{missing} keys were lost")),
+            End::Healthy(_) if !has_sound_volume(&person.world) && faults.len() == 1 => {
+                Err("every member has the wrong value".to_owned())
+            }
+            End::ChooseBackup
+                if !faults
+                    .iter()
+                    .any(|fault| matches!(fault, Incident::WrongValue(_) | Incident::Corrupt(_))) =>
+            {
+                Err("no data is corrupt".to_owned())
+            }
             End::Healthy(_) => {
                 let members = person.world.desired.stack.members.into();
                 Goal { members, ..Goal::default() }.is_sound(&person.world)?;
@@ -460,7 +516,7 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
             End::CopyByHand if !person.world.read().pvcs.values().any(|pvc| pvc.terminating) => {
                 Err("no claim is being deleted".to_owned())
             }
-            End::NoCopy | End::CopyByHand | End::SavedByHand => Ok(end),
+            End::NoCopy | End::CopyByHand | End::SavedByHand | End::ChooseBackup => Ok(end),
         }
     });
     let advice: Vec<String> = person
@@ -535,6 +591,9 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
         (vec![Incident::Wiped(1), Incident::Bloated], 1),
         (vec![Incident::AllOutOfMemory], 1),
         (vec![Incident::Corrupt(0), Incident::Wiped(2)], 1),
+        (vec![Incident::WrongValue(0)], 1),
+        (vec![Incident::WrongValue(1)], 1),
+        (vec![Incident::WrongValue(2)], 1),
         (vec![Incident::Damaged(1, Damage::Database)], 1),
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
@@ -557,6 +616,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
     let removed_and_hung = [Incident::Removed(0), Incident::Hung(1)];
     assert_eq!(paged(&in_use(5, true), &removed_and_hung), Ok(End::Healthy(1)));
     assert_eq!(paged(&world, &[Incident::AllHung, Incident::PvcDeleted(0)]), Ok(End::CopyByHand));
+    assert_eq!(paged(&world, &[Incident::WrongValue(0), Incident::Wiped(2)]), Ok(End::ChooseBackup));
     let every_database = [0, 1, 2].map(|ordinal| Incident::Damaged(ordinal, Damage::Database));
     assert_eq!(paged(&world, &every_database), Ok(End::Healthy(2)));
     assert_eq!(paged(&in_use(3, false), &every_database), Ok(End::NoCopy));

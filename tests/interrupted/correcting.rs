@@ -69,7 +69,7 @@ fn advice(world: &Simulator) -> Option<Remedy> {
 fn next_apply_creates_the_cluster_after_any_mistake_is_corrected() {
     for mistake in MISTAKES.map(|(mistake, _)| mistake).into_iter().chain([OVER_QUOTA]) {
         let world = edited(stuck(mistake), "");
-        let bound = world.pvc_of(0).filter(|pvc| pvc.phase == "Bound");
+        let bound = world.pvc_of(0).filter(|pvc| pvc.phase == "Bound".into());
         assert!(world.plan().needs().data_loss.is_empty(), "{mistake}");
         assert_eq!(advice(&world), None, "{mistake}");
         assert_one_apply_is_enough(&world);

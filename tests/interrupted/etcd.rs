@@ -383,6 +383,9 @@ impl State {
         let ordinal = self.urls.iter().position(|own| same_address(own, url));
         let member = Listed { id, urls: vec![url.to_owned()], ordinal, name: String::new(), role };
         self.propose(|log| log.members.push(member));
+        if self.leader.as_ref().is_some_and(|leader| self.problems.wrong_values.contains(&leader.id)) {
+            self.problems.wrong_values.insert(id);
+        }
         Ok(())
     }
 

@@ -59,7 +59,10 @@ pub enum Incident {
     /// Its pod keeps it.
     PvcDeleted(usize),
     Damaged(usize, Damage),
+    /// A CORRUPT alarm names it, although its data is sound.
     Corrupt(usize),
+    /// It runs with a wrong value. If it leads, the alarm names a follower.
+    WrongValue(usize),
     OutOfMemory(usize),
     /// With the volume on it.
     NodeLost(usize),
@@ -108,6 +111,7 @@ pub fn all(members: usize) -> Vec<Incident> {
             Incident::PvcReplaced,
             Incident::PvcDeleted,
             Incident::Corrupt,
+            Incident::WrongValue,
             Incident::OutOfMemory,
             Incident::NodeLost,
             Incident::Removed,
@@ -229,6 +233,16 @@ impl Incident {
                     running >= 3 && state.runs(ordinal) && !state.alarms.iter().any(Alarm::is_of_corruption);
                 let member_id = state.data(ordinal).filter(|_| can_tell)?.id;
                 state.alarms.push(Alarm { member_id, name: "CORRUPT".into() });
+            }
+            // Without an alarm, nothing would page anyone.
+            Incident::WrongValue(ordinal) => {
+                let serving = (0..state.urls.len()).filter(|one| state.served_by(*one).is_ok()).count();
+                let is_noticed = serving >= 2
+                    && state.served_by(ordinal).is_ok()
+                    && state.problems.wrong_values.is_empty();
+                let id = state.data(ordinal).filter(|_| is_noticed)?.id;
+                state.problems.wrong_values.insert(id);
+                state.check_hashes();
             }
             Incident::OutOfMemory(ordinal) => {
                 state.problems.hungry.insert(ordinal, limit + Quantity::mebi(1));

@@ -42,7 +42,7 @@ impl Pod {
             count: self.restarts,
             started_at: self.started_at.take().or(Some(now)),
             restarted_at: None,
-            reason: reason.to_owned(),
+            reason: reason.into(),
             code,
             failed_probe: (words == STOPPED_BY_KUBELET).then_some(FailedProbe {
                 kind: ProbeKind::Liveness,

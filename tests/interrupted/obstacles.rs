@@ -100,7 +100,7 @@ impl State {
         evidence.is_unpublished = self.is_only_ready(ordinal);
         // Without Nodes, only the kubelet's response shows that the pod's status is current.
         let scheduled = self.pod(ordinal).filter(|pod| self.problems.hides_nodes && pod.node.is_some());
-        evidence.is_waiting_to_start = scheduled.as_ref().is_some_and(|pod| pod.phase == "Pending");
+        evidence.is_waiting_to_start = scheduled.as_ref().is_some_and(|pod| pod.phase == "Pending".into());
         let has_started = scheduled.is_some() && !evidence.is_waiting_to_start;
         evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal) || has_started)
             .then(|| member_log::lines(&errors.map(line).collect::<String>(), str::to_owned));

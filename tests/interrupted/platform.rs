@@ -80,7 +80,7 @@ impl State {
             return None;
         };
         let pvc = Some(self.names.pvc(ordinal).name);
-        Some(Event { pvc, reason: reason.to_owned(), message: message.to_owned(), at: None })
+        Some(Event { pvc, reason: reason.into(), message: message.to_owned(), at: None })
     }
 
     /// The reason and the message for a pod whose template does not work on the platform.
@@ -126,7 +126,7 @@ impl State {
         let (_, template) = self.revisions.iter().find(|(name, _)| *name == pod.revision)?;
         items(&template["spec"]["volumes"]).find(|volume| volume["secret"]["secretName"] == "nope")?;
         let message = "MountVolume.SetUp failed for volume \"x\" : secret \"nope\" not found".to_owned();
-        Some(Event { pvc: None, reason: "FailedMount".to_owned(), message, at: Some(self.now) })
+        Some(Event { pvc: None, reason: "FailedMount".into(), message, at: Some(self.now) })
     }
 
     /// Kills each etcd that has run for as many seconds as the variable `CRASH_AFTER` in its template says.

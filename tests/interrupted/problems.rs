@@ -7,7 +7,7 @@ use etcdctl_stack::{
     engine::execute::{Failure, OnVolume},
     value::{
         certificate::Side,
-        member::{Alarm, Id},
+        member::{Alarm, DataHash, Id},
         object::{Object, items},
         quantity::Quantity,
     },
@@ -32,6 +32,8 @@ pub enum Damage {
 pub struct SimulatedProblems {
     /// By the member whose data it is.
     pub damaged: BTreeMap<Id, Damage>,
+    /// The members that run with wrong values. A new member copies them from a leader that has them.
+    pub wrong_values: BTreeSet<Id>,
     /// The members whose processes start with their data, and then do nothing.
     pub hung: BTreeSet<Id>,
     /// Those of them whose pods are Ready all the same.
@@ -125,6 +127,23 @@ impl State {
         Err(words.to_owned())
     }
 
+    pub fn hash_of(&self, ordinal: usize) -> DataHash {
+        let is_wrong = self.data(ordinal).is_some_and(|data| self.problems.wrong_values.contains(&data.id));
+        DataHash { hash: is_wrong.into(), compacted: 0 }
+    }
+
+    /// Does what etcd's periodic check does: it names a voter that differs from the leader.
+    pub fn check_hashes(&mut self) {
+        let Some(leader) = self.leader.as_ref().map(|leader| leader.ordinal) else { return };
+        if self.problems.wrong_values.is_empty() || self.alarms.iter().any(Alarm::is_of_corruption) {
+            return;
+        }
+        let differs =
+            |other: &usize| self.served_by(*other).is_ok() && self.hash_of(*other) != self.hash_of(leader);
+        let named = (0..self.urls.len()).find(differs).and_then(|other| Some(self.data(other)?.id));
+        self.alarms.extend(named.map(|member_id| Alarm { member_id, name: "CORRUPT".into() }));
+    }
+
     pub fn hangs(&self, ordinal: usize) -> bool {
         self.data(ordinal).is_some_and(|data| self.problems.hung.contains(&data.id))
     }
@@ -182,7 +201,7 @@ impl State {
     /// What Kubernetes says about a pod that one of these keeps from running.
     pub fn pod_problem(&self, ordinal: usize) -> Option<PodProblem> {
         let problem = |reason: &str, message: &str, exit_code| PodProblem {
-            reason: reason.to_owned(),
+            reason: reason.into(),
             message: message.to_owned(),
             log_tail: None,
             exit_code,
@@ -217,6 +236,11 @@ impl State {
     pub fn lets_the_tool_in(&self, ordinal: usize) -> Result<(), Failure> {
         if self.problems.on_not_ready_nodes.contains(&ordinal) && self.runs(ordinal) {
             return Err(Failure::NotNow("no connection".into()));
+        }
+        let mut arguments =
+            self.container(ordinal).into_iter().flat_map(|container| items(&container["args"]));
+        if arguments.any(|argument| argument == "--client-crl-file=/nope") {
+            return Err(Failure::NotNow("broken pipe".into()));
         }
         let has_one = !self.problems.pruned || self.secrets.contains_key(&self.names.operator_secret());
         match has_one && !self.pods.get(&ordinal).is_some_and(|pod| self.has_other_key(pod, Side::Client)) {

@@ -12,14 +12,15 @@ use etcdctl_stack::{
     value::source::SourceError,
     value::{
         certificate::{Handshake, Refused, Side},
-        member::{Id, Member, Membership, Role, Status},
+        member::{Alarm, Id, Member, Membership, Role, Status},
         metrics::MemberMetrics,
         object::Object,
     },
     world::observed::{
-        DryRun, EtcdState, Fetched, Handshakes, IdentityMismatch, Live, Lookup, Members, Needs, Node,
+        Damage, DryRun, EtcdState, Fetched, Handshakes, IdentityMismatch, Live, Lookup, Members, Needs, Node,
         Observed, Permission, Pod, PodProblem, Pvc, Revision, StopHook, StorageClass, Target, Traits,
     },
+    world::rules::damage,
 };
 
 use serde_json::Value;
@@ -251,12 +252,22 @@ impl State {
                     .map(|ordinal| (self.names.member(*ordinal), Ok(metrics(*ordinal))))
                     .collect(),
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
-                damage: Default::default(),
+                damage: if linearizable { self.compare_hashes(&log) } else { Damage::NotCompared },
                 due: 0,
                 auth: if linearizable { Fetched::Found(self.auth()) } else { Fetched::NotRead },
             }),
             None => Members::Failed("nobody answers".into()),
         }
+    }
+
+    fn compare_hashes(&self, log: &Log) -> Damage {
+        if !self.alarms.iter().any(Alarm::is_of_corruption) {
+            return Damage::NotCompared;
+        }
+        let asked =
+            self.pods.keys().filter(|via| self.lets_the_tool_in(**via).and(self.served_by(**via)).is_ok());
+        let hashes = asked.filter_map(|via| Some((self.data(*via)?.id, self.hash_of(*via)))).collect();
+        damage::compare(&hashes, log.voters().count(), self.leader.as_ref().map(|leader| leader.id))
     }
 
     /// What running members say in TLS handshakes.
@@ -371,7 +382,7 @@ impl State {
             owner: pod.owner.clone(),
             problem: self.pod_problem(ordinal).or_else(|| {
                 problem.map(|(reason, message, log_tail)| PodProblem {
-                    reason: reason.to_owned(),
+                    reason: reason.into(),
                     message: message.to_owned(),
                     log_tail,
                     exit_code: pod.words.is_some().then_some(1),

@@ -163,7 +163,7 @@ impl World for Simulator {
             return None;
         }
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
-        let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
+        let (reason, message) = ("FailedScheduling".into(), "no node is available".to_owned());
         let unschedulable = held.then_some(Event { at: None, pvc: None, reason, message });
         Some(unschedulable.into_iter().chain(state.mount_event(ordinal)).collect())
     }
@@ -420,7 +420,7 @@ impl World for Simulator {
 
     /// Volumes are never rolled back here.
     async fn hash(&self, via: usize, _revision: i64) -> Result<DataHash, Failure> {
-        self.read().served_by(via).map(|_| DataHash::default())
+        self.read().served_by(via).map(|_| self.read().hash_of(via))
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {

@@ -296,5 +296,5 @@ async fn image_pull_failure_is_read_from_pod_events_and_status() {
         found.found().and_then(|pod| pod.problem.clone())
     };
     let problem = eventually("trouble", problem).await;
-    assert!(problem.reason.contains("Image"), "{problem:?}");
+    assert!(problem.reason.to_string().contains("Image"), "{problem:?}");
 }

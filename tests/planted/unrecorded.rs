@@ -102,7 +102,7 @@ fn add_evidence(live: &mut Live, evidence: Evidence) {
 }
 
 fn add_event(live: &mut Live, reason: &str, message: &str) {
-    let event = Event { pvc: None, reason: reason.to_owned(), message: message.to_owned(), at: None };
+    let event = Event { pvc: None, reason: reason.into(), message: message.to_owned(), at: None };
     add_evidence(live, Evidence { events: vec![event], ..Evidence::default() });
 }
 

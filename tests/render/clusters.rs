@@ -45,6 +45,7 @@ pub fn healthy() -> ClusterStatus {
         days_left,
     };
     ClusterStatus {
+        stored_backups: None,
         continuous_backup: None,
         guard_repairs: None,
         stack: "orders".into(),

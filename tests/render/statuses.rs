@@ -457,8 +457,8 @@ fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
         pod.problem = Some(PodProblem { reason, message, log_tail: None, exit_code: None });
         pod.terminating = true;
     });
-    assert_eq!(deleted, "is being deleted; the StatefulSet will recreate it");
-    assert_eq!(problem(|pod| pod.phase = "Pending".into()), "is starting");
+    assert_eq!(deleted, "is being deleted");
+    assert_eq!(problem(|pod| pod.phase = "Pending".into()), "has not started");
 }
 
 #[test]

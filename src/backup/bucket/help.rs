@@ -6,6 +6,7 @@ use super::{Error, has_credentials};
 use crate::{
     stack::Cloud,
     value::{
+        backup_problem::explain_certificate_error,
         command::Command,
         message::{Message, message},
         recipient::VARIABLE,
@@ -32,6 +33,11 @@ impl Error {
     pub(crate) fn help(&self, cloud: Cloud) -> Option<Message> {
         match self {
             Error::Settings(_) => Some(credentials_help(cloud).into()),
+            Error::Refused { what, reason }
+                if what.starts_with("deleting") && reason.contains("AccessDenied") && cloud == Cloud::S3 =>
+            {
+                Some("grant the permission `s3:DeleteObject`".into())
+            }
             Error::Refused { reason, .. } => {
                 let sender = if IS_IN_POD.load(Ordering::SeqCst) {
                     Sender::Pod
@@ -87,8 +93,10 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, sender: Sender) -> Option
         "if another pod is using the backup PVC, try again once that pod has finished. Otherwise, check the storage driver"
     } else if mentions_any(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "grant the permissions listed in docs/buckets.md, or use different credentials"
-    } else if mentions_any(&["certificate"]) {
-        "trust the server's CA, as docs/buckets.md describes"
+    } else if let Some(help) =
+        explain_certificate_error(reason, "trust the server's CA, as docs/buckets.md describes")
+    {
+        return Some(help.into());
     } else if mentions_any(&["NoSuchKey", "BlobNotFound"]) {
         return Some(message!(
             "{backups} lists the backups in the bucket",

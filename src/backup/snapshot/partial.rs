@@ -53,7 +53,8 @@ pub fn create_private_dir(dir: &Path) -> io::Result<()> {
 pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
     match Database::declared_size(start).zip(free_bytes(file)) {
         Some((size, free)) if size > free => {
-            let [needs, free] = [size, free].map(Quantity::in_mebibytes);
+            let needs = Quantity::in_mebibytes(size);
+            let free = Quantity::in_whole_mebibytes(free);
             let why = format!("no space left for the snapshot: it needs {needs}, but only {free} is free");
             Err(io::Error::new(io::ErrorKind::StorageFull, why))
         }

@@ -57,6 +57,7 @@ impl Store<'_> {
             Effort::Quick => self.try_quickly().await,
             Effort::Thorough => Ok(self.catalog_for_restore(Catalog::restore_candidates).await),
         };
+        let is_bucket_missing = matches!(&listed, Ok(Err(error)) if error.is_missing_bucket());
         let why = match listed {
             Ok(Ok(catalog)) => return self.describe_search(catalog.known),
             Ok(Err(error)) if effort == Effort::Quick => error.message(),
@@ -74,6 +75,7 @@ impl Store<'_> {
                 place = self.place,
                 why
             )),
+            is_bucket_missing,
             ..Snapshots::default()
         }
     }

@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::{Reader, parse::metadata_field, path, secret};
 use crate::{
     desired::{Names, job_pod_labels},
+    value::reason::Reason,
     value::{
         backup_problem::BackupProblem,
         object::{Kind, Object, ObjectKey, items},
@@ -44,12 +45,7 @@ impl Reader {
 /// Whether the kubelet has yet to turn to a pod's containers, which it only does once all volumes are mounted.
 fn may_wait_for_volumes(pod: &Object) -> bool {
     let status = &pod.body["status"];
-    let is_untouched = |container: &Value| {
-        matches!(
-            container["state"]["waiting"]["reason"].as_str(),
-            Some("ContainerCreating" | "PodInitializing")
-        )
-    };
+    let is_untouched = |container: &Value| Reason::of(&container["state"]["waiting"]).is_normal_start();
     status["phase"] == "Pending"
         && items(&status["initContainerStatuses"])
             .chain(items(&status["containerStatuses"]))

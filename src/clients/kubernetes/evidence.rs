@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     desired::Names,
+    value::reason::{Phase, Reason},
     value::{
         command::Command,
         crash_log, hook,
@@ -58,7 +59,7 @@ impl Reader {
             let reason = event["reason"].as_str()?;
             Some(Event {
                 pvc: None,
-                reason: redact_and_shorten(reason),
+                reason: redact_and_shorten(reason).as_str().into(),
                 message: redact_text(&hook::redact_kubelet_message(reason, event["message"].as_str()?)),
                 at: last_seen(event).parse().ok(),
             })
@@ -118,12 +119,12 @@ impl Reader {
         };
         // Keep only the newest probe failure. Older ones may date from before the process was up.
         let mut probes = 0..;
-        warnings.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
+        warnings.retain(|event| event.reason != Reason::Unhealthy || probes.next() == Some(0));
         if let Lookup::Found(pvc) = self.pvc(names, ordinal).await
-            && (pvc.phase != "Bound" || pvc.growing.is_some() || pvc.is_expanding())
+            && (pvc.phase != Phase::Bound || pvc.growing.is_some() || pvc.is_expanding())
         {
             let mut events = self.events_since(&names.pvc(ordinal), &pvc.uid, "").await?;
-            events.retain(|event| pvc.phase != "Bound" || !event.is_about_provisioning());
+            events.retain(|event| pvc.phase != Phase::Bound || !event.reason.is_about_provisioning());
             warnings.extend(events.into_iter().map(|event| Event { pvc: Some(pvc.name.clone()), ..event }));
         }
         Ok(warnings)
@@ -138,7 +139,7 @@ impl Reader {
         now: Timestamp,
     ) -> BTreeMap<String, Evidence> {
         let is_examined = |ordinal: usize| members.iter().any(|(member, _)| *member == ordinal);
-        let is_pending = |name: &str| pods.iter().any(|pod| pod.name == name && pod.phase == "Pending");
+        let is_pending = |name: &str| pods.iter().any(|pod| pod.name == name && pod.phase == Phase::Pending);
         // A Pending pod has no log, but the response shows whether its kubelet works.
         let logs = (pods.iter().filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))))
             .filter(|(ordinal, pod)| !is_pending(&pod.name) || is_examined(*ordinal) && pod.node.is_some())
@@ -338,10 +339,8 @@ fn last_etcd_start_time(pod: &Value) -> &str {
 
 /// Whether an Event is a warning, or explains what a PVC is waiting for. Such Events can have the type `Normal`.
 fn is_problem_event(event: &Value) -> bool {
-    event["type"] == "Warning"
-        || event["reason"] == "FailedBinding"
-        || event["reason"] == "ExternalProvisioning"
-        || event["reason"] == "ExternalExpanding"
+    let reason = Reason::of(event);
+    event["type"] == "Warning" || reason.is_about_provisioning() || reason == Reason::ExternalExpanding
 }
 
 #[cfg(test)]

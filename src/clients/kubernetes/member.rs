@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     desired::{Names, pod_from},
+    value::reason::Reason,
     value::{
         member::Id,
         metrics::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
@@ -141,7 +142,7 @@ impl Reader {
         let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}");
         let response = self.http.get(&format!("{events}?fieldSelector={selector}")).await;
         let eviction = |event: &Value| {
-            if !["Evicted", "Preempted"].contains(&event["reason"].as_str()?) {
+            if !matches!(Reason::of(event), Reason::Evicted | Reason::Preempted) {
                 return None;
             }
             let message = quoted::redact_values(event["message"].as_str()?.trim(), &Content::None);

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::parse_expansion;
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR, DATA_DIR_PREFIX, STACK_LABEL, VOLUME_RECORD, missing_protection},
+    value::reason::{Phase, Reason},
     value::{
         certificate::Side,
         hook::{program, redact_container_status},
@@ -18,9 +19,6 @@ use crate::{
     },
     world::observed::{LastExit, Needs, Node, Pod, PodProblem, Pvc, Revision, StopHook, Traits, Volume},
 };
-
-/// The termination reason of a container that exceeded its memory limit.
-const OUT_OF_MEMORY: &str = "OOMKilled";
 
 fn string_at(value: &Value, pointer: &str) -> Option<String> {
     value.pointer(pointer)?.as_str().map(str::to_owned)
@@ -52,7 +50,7 @@ pub fn pod(value: &Value) -> Pod {
         created: string_at(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
         ip: string_at(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
         node: string_at(value, "/spec/nodeName"),
-        phase: string_at(value, "/status/phase").unwrap_or_default(),
+        phase: Phase::of(&value["status"]),
         ready: is_condition_true(value, "Ready"),
         unready_since: unready_since(value),
         exited_at: etcd_container(value, STATES)
@@ -238,8 +236,8 @@ fn listens_without_tls(value: &Value, side: Side) -> bool {
 
 /// Returns the time of the etcd container's last exit, if that was an OOM kill.
 fn last_oom_kill(pod: &Value) -> Option<Timestamp> {
-    let ended =
-        last_termination(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
+    let ended = last_termination(etcd_container(pod, STATES)?)
+        .filter(|ended| Reason::of(ended) == Reason::OOMKilled)?;
     string_at(ended, "/finishedAt")?.parse().ok()
 }
 
@@ -258,7 +256,7 @@ fn last_exit(status: &Value) -> Option<LastExit> {
         count: restarts.saturating_add(restarted_at.is_none().into()),
         started_at: start_time(termination),
         restarted_at,
-        reason: termination["reason"].as_str().unwrap_or("no reason given").to_owned(),
+        reason: termination["reason"].as_str().unwrap_or("no reason given").into(),
         code: termination["exitCode"].as_i64()?,
         failed_probe: None,
     })
@@ -278,7 +276,7 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
         return Some(parse_reason_and_message(scheduled));
     }
     // The kubelet or the control plane stopped the whole pod, with a reason such as `Evicted`.
-    if value.pointer("/status/phase").is_some_and(|phase| phase == "Failed")
+    if Phase::of(&value["status"]) == Phase::Failed
         && let Some(status) = value.get("status").filter(|status| status["reason"].is_string())
     {
         return Some(parse_reason_and_message(status));
@@ -294,36 +292,35 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
     // A crash-looping container runs briefly on each restart. If its last exit showed data loss, keep reporting
     // that until the container has passed its startup probe.
     let restarting = || {
-        let reason = "Restarting".to_owned();
+        let reason = "Restarting".into();
         let message = "it has not passed its startup probe".to_owned();
         let problem = PodProblem { reason, message, log_tail: log_tail.clone(), exit_code };
         Some(problem).filter(|problem| status["started"] == false && problem.shows_data_loss())
     };
     if let Some(waiting) = status.pointer("/state/waiting") {
-        let reason = string_at(waiting, "/reason").unwrap_or_default();
-        // Every pod goes through these states as it starts.
-        if reason == "ContainerCreating" || reason == "PodInitializing" {
+        let reason = Reason::of(waiting);
+        if reason.is_normal_start() {
             return restarting();
         }
-        let oom_killed = terminated.is_some_and(|terminated| terminated["reason"] == OUT_OF_MEMORY);
-        let reason = if oom_killed { OUT_OF_MEMORY.to_owned() } else { reason };
+        let oom_killed = terminated.is_some_and(|terminated| Reason::of(terminated) == Reason::OOMKilled);
+        let reason = if oom_killed { Reason::OOMKilled } else { reason };
         let message = string_at(waiting, "/message").unwrap_or_default();
         return Some(PodProblem { reason, message, log_tail, exit_code });
     }
     let Some(ended) = now else { return restarting() };
     // A deleted pod gets SIGKILL (exit code 137) if it is slow to stop. That is not a failure.
     let is_deleted = value.pointer("/metadata/deletionTimestamp").is_some();
-    if is_deleted && ended["exitCode"] == 137 && ended["reason"] != OUT_OF_MEMORY {
+    if is_deleted && ended["exitCode"] == 137 && Reason::of(ended) != Reason::OOMKilled {
         return None;
     }
     let message = format!("exit code {}", ended["exitCode"]);
-    Some(PodProblem { reason: string_at(ended, "/reason").unwrap_or_default(), message, log_tail, exit_code })
+    Some(PodProblem { reason: Reason::of(ended), message, log_tail, exit_code })
 }
 
 /// Builds a `PodProblem` from a pod's status or condition, neither of which has an exit code.
 fn parse_reason_and_message(value: &Value) -> PodProblem {
     PodProblem {
-        reason: string_at(value, "/reason").unwrap_or_default(),
+        reason: Reason::of(value),
         message: string_at(value, "/message").unwrap_or_default(),
         log_tail: None,
         exit_code: None,
@@ -337,7 +334,7 @@ pub fn pvc(value: &Value) -> Pvc {
         name: name(value),
         uid: metadata_field(value, "uid").to_owned(),
         version: metadata_field(value, "resourceVersion").to_owned(),
-        phase: string_at(value, "/status/phase").unwrap_or_default(),
+        phase: Phase::of(&value["status"]),
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
         data_dir: annotation(DATA_DIR).map(str::to_owned),
         data_dir_prefix: annotation(DATA_DIR_PREFIX).map(str::to_owned),
@@ -423,7 +420,7 @@ mod tests {
         log_tail: Option<&str>,
         exit_code: Option<i64>,
     ) -> PodProblem {
-        let reason = reason.to_owned();
+        let reason = reason.into();
         let message = message.to_owned();
         PodProblem { reason, message, log_tail: log_tail.map(str::to_owned), exit_code }
     }

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     desired::probe::{DEADLINE, DELAY},
+    value::reason::Reason,
     value::{
         object::{ObjectKey, items},
         pod_start::START_TIMEOUT,
@@ -26,18 +27,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// How much of a container's log is read. etcdctl prints far less, but the stack file can specify any image.
 const LOG_BYTES: u32 = 64 << 10;
-
-/// The `waiting` reason of a container whose image could not be pulled.
-const PULL_FAILED: &str = "ImagePullBackOff";
-
-/// Container `waiting` reasons that will not resolve without intervention.
-const STUCK_REASONS: [&str; 5] = [
-    PULL_FAILED,
-    "ErrImageNeverPull",
-    "InvalidImageName",
-    "CreateContainerConfigError",
-    "CreateContainerError",
-];
 
 /// The output of a probe pod.
 pub(crate) struct Printed {
@@ -99,10 +88,8 @@ impl Reader {
             // etcdctl's own exit codes are at most 128. A higher code means that the kubelet or the kernel killed
             // it.
             let was_aborted =
-                |end: &&&Value| end["exitCode"].as_i64() > Some(128) || end["reason"] == "StartError";
-            let is_stuck = |status: &Value| {
-                STUCK_REASONS.iter().any(|reason| status["state"]["waiting"]["reason"] == *reason)
-            };
+                |end: &&&Value| end["exitCode"].as_i64() > Some(128) || Reason::of(end) == Reason::StartError;
+            let is_stuck = |status: &Value| Reason::of(&status["state"]["waiting"]).is_stuck();
             let deadline = if pod["status"]["phase"] == "Pending" {
                 created + START_TIMEOUT
             } else {
@@ -118,7 +105,7 @@ impl Reader {
             {
                 let is_pull_failure = states()
                     .chain(delay_container_status(&pod))
-                    .any(|status| status["state"]["waiting"]["reason"] == PULL_FAILED);
+                    .any(|status| Reason::of(&status["state"]["waiting"]) == Reason::ImagePullBackOff);
                 return Err(ProbeFailure {
                     why: self.describe_pod_failure(key, &pod).await,
                     is_pull_failure,
@@ -153,8 +140,8 @@ impl Reader {
         let scheduling = items(&status["conditions"]).filter(|condition| condition["type"] == "PodScheduled");
         let cause =
             [status].into_iter().chain(scheduling).chain(starting).chain(containers).find_map(|part| {
-                let reason = part["reason"].as_str().filter(|reason| {
-                    !["ContainerCreating", "PodInitializing", "Completed", "Error"].contains(reason)
+                let reason = part["reason"].as_str().map(Reason::from).filter(|reason| {
+                    !reason.is_normal_start() && !matches!(reason, Reason::Completed | Reason::Error)
                 })?;
                 Some(redact_and_shorten(&format!(
                     "{reason}: {}",
@@ -176,7 +163,7 @@ impl Reader {
 
 /// Returns the scheduler's reason for not giving the pod a node, if there is one.
 fn why_unscheduled(pod: &Value) -> Option<String> {
-    let problem = parse::pod(pod).problem.filter(|problem| problem.reason == "Unschedulable")?;
+    let problem = parse::pod(pod).problem.filter(|problem| problem.reason == Reason::Unschedulable)?;
     Some(redact_and_shorten(problem.essence()))
 }
 

@@ -149,7 +149,8 @@ impl<'a> Sender<'a> {
         self.readable_ranges(desired).into_iter().filter_map(as_prefix).collect()
     }
 
-    fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
+    /// Returns the keys that the stack file lets the user read.
+    pub fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
         let (start, end) = Key::default().prefix_range();
         let everything = vec![Keys { start, end }];
         let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);

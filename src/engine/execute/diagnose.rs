@@ -9,13 +9,15 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
+    value::reason::{Phase, Reason},
     value::{
         command::Command,
         message::{Message, message},
     },
     world::{
-        observed::{Clue, Lookup, Node, Pod, Pvc},
-        rules::{causes, finalizers::Hold, memory, pvcs::disk_waits::find_disk_event},
+        observed::{Clue, Lookup, Pod, Pvc},
+        roster::{Condition, PodFacts},
+        rules::{causes, finalizers::Hold, memory},
     },
 };
 
@@ -25,63 +27,39 @@ impl<W: World> Run<'_, W> {
         format!(" ({})", self.summarize_pod(ordinal).await)
     }
 
-    /// Returns the most useful fact about a member's pod. The candidates, in order of priority, are: a finalizer that
-    /// blocks a deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the
-    /// pod is waiting for a volume, the Event that says why is preferred to both.
+    /// Describes the condition of a member's pod, or else its phase.
     async fn summarize_pod(&self, ordinal: usize) -> String {
-        if let Some(hold) = self.blocking_finalizers(ordinal).await.first() {
-            return hold.to_string();
-        }
-        let pod = match self.world.pod(ordinal).await {
-            Lookup::Found(pod) => pod,
-            Lookup::Absent => {
-                let mut events = self.world.events(ordinal).await.unwrap_or_default().into_iter();
-                let why = events.find(|event| event.reason.starts_with("FailedCreate"));
-                return why.map_or("no pod yet".to_owned(), |why| format!("no pod yet: {why}"));
-            }
-            Lookup::Failed(reason) => return format!("the pod cannot be read: {reason}"),
-        };
-        if let Some(problem) = self.diagnose_node(&pod).await {
-            return problem;
-        }
-        let is_pending = pod.phase == "Pending";
-        // Once a pod is on a node, an error in its status is about a container, so its volumes are mounted.
-        let may_wait_for_volume = is_pending && (pod.node.is_none() || pod.problem.is_none());
-        let events = if may_wait_for_volume {
-            self.world.events(ordinal).await.unwrap_or_default()
-        } else {
-            Vec::new()
-        };
-        let disk_event = find_disk_event(&events);
-        match &pod.problem {
-            Some(problem) => disk_event.map_or_else(|| problem.describe(), ToString::to_string),
-            None if is_pending => {
-                // The PVC's other Events are about an expansion, which does not keep a pod from starting.
-                let mut of_pod = events.iter().filter(|event| event.pvc.is_none());
-                let why = disk_event.or_else(|| of_pod.find(|event| event.adds_information_to(&pod)));
-                why.map_or(pod.phase, |why| format!("Pending: {why}"))
-            }
-            None => describe_phase(&pod),
-        }
-    }
-
-    /// Returns the finalizers that are blocking the deletion of a member's pod or PVC.
-    async fn blocking_finalizers(&self, ordinal: usize) -> Vec<Hold> {
         let (pod, pvc) = join(self.world.pod(ordinal), self.world.pvc(ordinal)).await;
-        Hold::blocking_deletion(pod.found(), pvc.found()).collect()
-    }
-
-    /// Returns a message if the pod's node is NotReady. Skips the check if the pod is Ready and not terminating.
-    async fn diagnose_node(&self, pod: &Pod) -> Option<String> {
-        if pod.ready && !pod.terminating {
-            return None;
+        if let Lookup::Failed(reason) = pod {
+            return format!("the pod cannot be read: {reason}");
         }
-        self.world.node(pod.node.as_deref()?).await.found().and_then(|node| describe_unready_node(pod, node))
+        let pod = pod.found();
+        let node = match pod.filter(|pod| !pod.ready || pod.terminating).and_then(|pod| pod.node.as_ref()) {
+            Some(name) => self.world.node(name).await,
+            None => Lookup::Absent,
+        };
+        // Once a pod is on a node, an error in its status is about a container, so its volumes are mounted.
+        let needs_events = pod
+            .is_none_or(|pod| pod.phase == Phase::Pending && (pod.node.is_none() || pod.problem.is_none()));
+        let events = if needs_events { self.world.events(ordinal).await } else { None }.unwrap_or_default();
+        let refusal = events.iter().find(|event| event.reason == Reason::FailedCreate);
+        let refusal = refusal.map(|event| event.message.as_str());
+        match Condition::of_pod(PodFacts {
+            pod,
+            pvc: pvc.found(),
+            node: node.found(),
+            refusal,
+            events: &events,
+        }) {
+            Some(condition) => condition.describe(),
+            None => pod.map_or("no pod yet".to_owned(), describe_phase),
+        }
     }
 
     /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
     /// pod, node, PVC and finalizers, the likely cause, other clues, and the state of the quorum.
     pub(super) async fn diagnose_timeout(&mut self, ordinal: usize, reason: impl Into<Message>) -> Halt {
+        self.template_change.timed_out_on = Some(ordinal);
         let mut details = self.diagnose_member(ordinal).await;
         details.extend(self.describe_quorum().await.map(Message::from));
         Halt::with_details(reason, details)
@@ -96,8 +74,12 @@ impl<W: World> Run<'_, W> {
         match &pod {
             Lookup::Found(pod) => {
                 details.extend(pod_details(pod));
-                details
-                    .extend(self.diagnose_node(pod).await.map(|problem| format!("pod {name} is {problem}")));
+                if let Some(node) = &pod.node
+                    && self.world.node(node).await.found().is_some_and(|node| !node.ready)
+                {
+                    let condition = Condition::OnNotReadyNode { node, is_deleted: pod.terminating };
+                    details.push(format!("pod {name} {condition}"));
+                }
                 if pod.problem.is_none()
                     && let Err(failure) = self.world.status(ordinal).await
                 {
@@ -107,13 +89,11 @@ impl<W: World> Run<'_, W> {
             Lookup::Absent => details.push(format!("pod {name} does not exist")),
             Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
         }
-        if let Lookup::Found(pvc) = self.world.pvc(ordinal).await {
-            details.extend(describe_pvc_problem(&pvc));
-        }
+        let pvc = self.world.pvc(ordinal).await;
+        details.extend(pvc.found().and_then(describe_pvc_problem));
         let mut details = Vec::from_iter(details.into_iter().map(Message::from));
         details.extend(pod.found().and_then(|pod| previous_log_hint(&self.names.namespace, pod)));
-        let holds = self.blocking_finalizers(ordinal).await;
-        details.extend(holds.iter().map(|hold| {
+        details.extend(Hold::blocking_deletion(pod.found(), pvc.found()).map(|hold| {
             let remove = hold.removal_command(&self.names.namespace).bare();
             message!("{hold}; to unblock the deletion, run: {remove}", hold, remove)
         }));
@@ -198,17 +178,11 @@ fn describe_voter_count(up: usize, voters: usize) -> String {
     format!("cluster: {up} of {voters} voters up, quorum {quorum}: {availability}")
 }
 
-/// Describes a NotReady node and its effect on the pod. Returns `None` if the node is Ready.
-fn describe_unready_node(pod: &Pod, node: &Node) -> Option<String> {
-    let end = if pod.terminating { ": the pod will be deleted once the node is back or removed" } else { "" };
-    (!node.ready).then(|| format!("on {}, which is not Ready{end}", node.name))
-}
-
 /// Describes a pod's phase and restart count.
 fn describe_phase(pod: &Pod) -> String {
-    let state = if pod.terminating { "Terminating" } else { &pod.phase };
+    let state = if pod.terminating { "Terminating".to_owned() } else { pod.phase.to_string() };
     match pod.restarts {
-        0 => state.to_owned(),
+        0 => state,
         count => format!("{state}, {}", describe_restarts(count)),
     }
 }
@@ -255,7 +229,7 @@ fn describe_pvc_problem(pvc: &Pvc) -> Option<String> {
     if pvc.terminating {
         return Some(format!("PVC {} is being deleted", pvc.name));
     }
-    (pvc.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", pvc.name))
+    (pvc.phase == Phase::Lost).then(|| format!("PVC {} is Lost: its volume is gone", pvc.name))
 }
 
 #[cfg(test)]
@@ -274,7 +248,7 @@ mod tests {
     }
 
     fn crashed_pod(reason: &str, exit_code: Option<i64>, log_tail: Option<&str>) -> Pod {
-        let reason = reason.to_owned();
+        let reason = reason.into();
         let message = "back-off 40s restarting failed container".to_owned();
         let log_tail = log_tail.map(str::to_owned);
         Pod { problem: Some(PodProblem { reason, message, log_tail, exit_code }), ..pod() }
@@ -333,17 +307,6 @@ mod tests {
     }
 
     #[test]
-    fn unready_node_is_reported_and_explains_a_stuck_pod_deletion() {
-        let ready = Node { name: "node-2".to_owned(), ready: true, schedulable: true, ..Node::default() };
-        let unready = Node { ready: false, schedulable: false, ..ready.clone() };
-        let terminating_pod = Pod { terminating: true, ..pod() };
-        let end = "on node-2, which is not Ready: the pod will be deleted once the node is back or removed";
-        assert_eq!(describe_unready_node(&terminating_pod, &unready).as_deref(), Some(end));
-        assert_eq!(describe_unready_node(&pod(), &unready).as_deref(), Some("on node-2, which is not Ready"));
-        assert_eq!(describe_unready_node(&terminating_pod, &ready), None);
-    }
-
-    #[test]
     fn an_event_that_repeats_the_pods_state_is_left_out() {
         let crashed = crashed_pod("CrashLoopBackOff", Some(2), None);
         for (reason, message, pod, wanted) in [
@@ -353,7 +316,7 @@ mod tests {
             ("FailedMount", "secret \"orders-server\" not found", &crashed, true),
             ("Unhealthy", "Liveness probe failed: timeout", &pod(), true),
         ] {
-            let event = Event { at: None, pvc: None, reason: reason.to_owned(), message: message.to_owned() };
+            let event = Event { at: None, pvc: None, reason: reason.into(), message: message.to_owned() };
             assert_eq!(event.adds_information_to(pod), wanted, "{event}");
         }
     }
@@ -361,7 +324,7 @@ mod tests {
     #[test]
     fn pvc_is_reported_only_if_lost_or_terminating() {
         let bound = Fake::of(1).state().pvcs[&0].clone();
-        let pvc = |phase: &str| Pvc { phase: phase.to_owned(), terminating: false, ..bound.clone() };
+        let pvc = |phase: &str| Pvc { phase: phase.into(), terminating: false, ..bound.clone() };
         assert_eq!(describe_pvc_problem(&pvc("Bound")), None);
         assert_eq!(
             describe_pvc_problem(&pvc("Lost")).as_deref(),

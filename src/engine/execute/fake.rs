@@ -177,7 +177,7 @@ fn learner(ordinal: usize, peer_url: String) -> Member {
 
 /// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
 pub fn pod_error(reason: &str) -> PodProblem {
-    PodProblem { reason: reason.to_owned(), message: String::new(), log_tail: None, exit_code: None }
+    PodProblem { reason: reason.into(), message: String::new(), log_tail: None, exit_code: None }
 }
 
 fn pod(name: &str, ordinal: usize) -> Pod {

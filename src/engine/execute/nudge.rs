@@ -5,6 +5,7 @@
 //! opens its client port. Any new entry unblocks the member, so we write an entry that changes no key. See
 //! `maxGapBetweenApplyAndCommitIndex` in etcd's `server/etcdserver/v3_server.go`.
 
+use crate::value::reason::Phase;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -30,7 +31,7 @@ impl<W: World> Run<'_, W> {
         *last_check = self.world.now();
         let pod = self.world.pod(ordinal).await;
         let is_stuck_starting = pod.found().is_some_and(|pod| {
-            pod.phase == "Running" && !pod.ready && !pod.terminating && pod.problem.is_none()
+            pod.phase == Phase::Running && !pod.ready && !pod.terminating && pod.problem.is_none()
         });
         if !is_stuck_starting {
             return Ok(());

@@ -12,6 +12,7 @@ use crate::{
     desired::ORDINALS,
     plan::{Action, Plan, Step},
     report::{Event, RecoveryHint},
+    value::reason::Reason,
     world::{
         observed::{Lookup, Pod, PodProblem},
         rules::outage::{ExistingData, Outage, infer_outage},
@@ -98,22 +99,18 @@ impl<W: World> Run<'_, W> {
                 .await
                 .unwrap_or_default()
                 .iter()
-                .any(|event| event.reason.starts_with("FailedCreate")),
+                .any(|event| event.reason == Reason::FailedCreate),
             Lookup::Failed(_) => false,
         }
     }
 
     /// Returns advice for the first pod, if any, that cannot pull its image.
     async fn image_pull_advice(&self) -> Option<String> {
-        let lacks_image = |problem: &PodProblem| {
-            problem.is_of_image()
-                || ["ErrImageNeverPull", "InvalidImageName"].contains(&problem.reason.as_str())
-        };
         let pods = futures::future::join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pod = pods
             .iter()
             .filter_map(Lookup::found)
-            .find(|pod| pod.problem.as_ref().is_some_and(lacks_image))?;
+            .find(|pod| pod.problem.as_ref().is_some_and(PodProblem::is_of_image))?;
         Some(format!(
             "{} cannot pull its image. If the stack file or a shared file names the wrong image, \
              correct or revert that file before you apply again",

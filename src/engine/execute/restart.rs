@@ -14,12 +14,10 @@ use super::{
 };
 use crate::{
     plan::{Command, Precondition, RestartReason},
+    value::reason::Phase,
     value::{member::Role, message::message},
     world::{observed::Pod, rules::pvcs::PvcProblem},
 };
-
-/// The reasons that Kubernetes reports for a container whose process has exited.
-const EXIT_REASONS: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
 
 /// The pod template, as the StatefulSet's controller has observed it.
 pub(super) struct Template {
@@ -140,12 +138,11 @@ impl<W: World> Run<'_, W> {
         match self.why_pvc_not_trusted(ordinal).await? {
             None | Some(PvcProblem::Unrecorded) => Ok(()),
             Some(problem) => Err(Halt::because(message!(
-                "PVC `{pvc}` {problem}: restarting `{name}` could lose its data; {replace} \
-                 rebuilds it from the other members",
+                "PVC `{pvc}` {problem}: restarting `{name}` could lose its data. Run {status} for advice",
                 pvc = self.names.pvc(ordinal).name,
                 problem,
                 name,
-                replace = Command::replace(&name),
+                status = Command::tool("status"),
             ))),
         }
     }
@@ -212,7 +209,7 @@ impl<W: World> Run<'_, W> {
     /// image or a missing node, the pod would never start, and nothing else would recreate it.
     pub(super) async fn delete_outdated_pod(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
-        let is_pending = pod.phase == "Pending" && !pod.terminating;
+        let is_pending = pod.phase == Phase::Pending && !pod.terminating;
         if is_pending || has_exited(&pod) {
             self.check_current_or_delete_pod(ordinal, &pod).await?;
         }
@@ -272,7 +269,7 @@ impl<W: World> Run<'_, W> {
 
 /// Returns true if the pod's process has exited and the kubelet has not restarted it yet.
 pub(super) fn has_exited(pod: &Pod) -> bool {
-    let ended = pod.problem.as_ref().is_some_and(|problem| EXIT_REASONS.contains(&problem.reason.as_str()));
+    let ended = pod.problem.as_ref().is_some_and(|problem| problem.reason.is_exit());
     ended && !pod.terminating && !pod.ready
 }
 

@@ -136,7 +136,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes each pod that the new template keeps down, and waits until all members are back and steady. Returns the
     /// reason if they are not.
     ///
-    /// A pod is only deleted while etcd is not running in it, so no deletion can cost the quorum.
+    /// A pod is only deleted while etcd is not running in it, or while all other members answer.
     async fn recreate_failing_pods(
         &mut self,
         plan: &RollbackPlan,
@@ -157,7 +157,7 @@ impl<W: World> Run<'_, W> {
             });
             Box::pin(run.reapply_if_new_version_has_run(plan, &members)).await?;
             let count_before = recreated.len();
-            let unsteady = run.delete_pods_that_are_down(&members, recreated, &mut refusals).await?;
+            let unsteady = run.delete_pods_that_are_down(plan, &members, recreated, &mut refusals).await?;
             let missing = match unsteady {
                 Some(ordinal) => Some((ordinal, format!("{} to keep running", run.names.member(ordinal)))),
                 None => run.check_wait_condition(&all_back).await?,
@@ -181,12 +181,13 @@ impl<W: World> Run<'_, W> {
         Ok(is_anyone_down.then(|| Message::join(reasons, "; ")))
     }
 
-    /// Deletes the pods in which etcd has crashed or never started, and adds their names to `recreated`. Returns a member
+    /// Deletes the pods in which etcd has crashed, never started or never answered, and adds their names to `recreated`. Returns a member
     /// that is running but may crash again.
     ///
     /// A pod stays if deleting it could lose data. The reason is added to `refusals`.
     async fn delete_pods_that_are_down(
         &mut self,
+        plan: &RollbackPlan,
         members: &[Member],
         recreated: &mut Vec<String>,
         refusals: &mut Vec<Message>,
@@ -195,7 +196,13 @@ impl<W: World> Run<'_, W> {
         for member in members {
             let Some(pod) = member.pod.as_ref().filter(|pod| !pod.terminating) else { continue };
             let start = self.judge_start(member).await;
-            if has_never_started(pod) || start != Start::Steady && !pod.ready && pod.problem.is_some() {
+            let has_crashed = start != Start::Steady && !pod.ready && pod.problem.is_some();
+            let has_failed =
+                plan.record.failure.as_ref().is_some_and(|failure| failure.ordinal == member.ordinal);
+            if has_never_started(pod)
+                || has_crashed
+                || has_failed && self.is_only_unresponsive(member.ordinal).await
+            {
                 match self.require_data_survives(member.ordinal).await {
                     Err(Halt::Stopped { reason, .. }) => {
                         if !refusals.contains(&reason) {

@@ -36,6 +36,8 @@ pub(crate) struct TemplateChange {
     pub terms: Option<RollbackTerms>,
     /// If an earlier run left the change unfinished, the ControllerRevision from before that change.
     pub resumed_from: Option<String>,
+    /// The member for which the run has waited in vain.
+    pub timed_out_on: Option<usize>,
 }
 
 /// How a plan's execution has ended.
@@ -111,8 +113,29 @@ impl<W: World> Run<'_, W> {
                 Halt::UnableToStart { ordinal, reason: reason.clone() }
             }
             Err(lost @ Halt::LockLost(_)) => lost,
-            _ => halt,
+            _ => match self.template_change.timed_out_on {
+                Some(ordinal)
+                    if self.runs_new_template(ordinal).await && self.is_only_unresponsive(ordinal).await =>
+                {
+                    Halt::UnableToStart { ordinal, reason: reason.clone() }
+                }
+                _ => halt,
+            },
         }
+    }
+
+    async fn runs_new_template(&self, ordinal: usize) -> bool {
+        let pod = self.world.pod(ordinal).await;
+        let both = self.template_change.terms.as_ref().zip(pod.found());
+        both.is_some_and(|(terms, pod)| pod.is_running() && terms.has_new_template(pod))
+    }
+
+    /// Whether the member does not answer while all others do, which shows that our own connection works.
+    pub(super) async fn is_only_unresponsive(&self, ordinal: usize) -> bool {
+        let ordinals = self.recorded_ordinals();
+        let statuses = join_all(ordinals.iter().map(|ordinal| self.world.status(*ordinal))).await;
+        ordinals.len() > 1
+            && ordinals.iter().zip(statuses).all(|(of, status)| status.is_err() == (*of == ordinal))
     }
 
     /// Waits until no member that the run has restarted is failing or unsteady. The member `except` is ignored. Returns

@@ -149,9 +149,10 @@ async fn gather_for_stack(
     reader: &Reader,
     stack: &Stack,
 ) -> Result<Gathered, Error> {
-    // A plan with changes also connects to each member's peer port. By the time that is known, opening the connections
-    // would add two round trips.
-    reader.preconnect_for_forwards(if stack.hibernate { 0 } else { 2 * usize::from(stack.members) });
+    // A plan with changes also connects to each member's peer port. Opening those connections now saves it two round
+    // trips, but most plans that are only shown have no changes.
+    let ports = if survey.is_preview && *survey.intent == Intent::default() { 1 } else { 2 };
+    reader.preconnect_for_forwards(if stack.hibernate { 0 } else { ports * usize::from(stack.members) });
     let (desired, observed) = survey.begin(&desired(stack), reads::PLAN, reads_for_possible_changes).await?;
     read_missing(survey, desired, observed).await
 }

@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use crate::{
     clients::{etcd, kubernetes::Reader, tunnel},
     desired::Names,
+    value::reason::Reason,
     value::{crash_log, metrics, object::ObjectKey},
     world::{
         observed::{DryRun, Evidence, LastExit, Live, Lookup, Observed, Pod},
@@ -48,7 +49,7 @@ async fn read_creation_failures(reader: &Reader, names: &Names, live: &Live) -> 
     let expected = (0..set.replicas().unwrap_or(1)).map(|ordinal| names.pod(ordinal));
     let refusals = expected.filter(|pod| live.pod(&pod.name).is_none()).map(async |pod| {
         let events = reader.pod_creation_failures(set, &pod.name).await.ok()?;
-        let event = events.into_iter().find(|event| event.reason == "FailedCreate")?;
+        let event = events.into_iter().find(|event| event.reason == Reason::FailedCreate)?;
         let message =
             event.message.split_once("failed error: ").map_or(event.message.as_str(), |(_, why)| why);
         Some((pod, DryRun::Rejected { message: message.to_owned(), fields: Vec::new() }))

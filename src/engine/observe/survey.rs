@@ -52,7 +52,7 @@ use crate::{
 /// The state of a single observation of a stack.
 pub struct Survey<'a> {
     reader: Reader,
-    intent: &'a Intent,
+    pub(super) intent: &'a Intent,
     /// Where to find the stack's backups.
     pub backups: Backups<'a>,
     /// Used to work out how long a pod has been unready. Only set when planning.

@@ -345,7 +345,7 @@ pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
             };
         }
         if let Some(help) = &blocked.help {
-            text += &style.line("  help: ", 8, help.message());
+            text += &style.line("  help: ", 8, help.without_next_step());
         }
         let _infallible = writeln!(text, "  {}\n", style.dim(&blocked.code));
     }

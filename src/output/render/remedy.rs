@@ -56,8 +56,7 @@ fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &Target, style: 
             command(&typed, purpose)
         }
         Remedy::Edit { set, purpose } => {
-            let set = set.iter().map(|(key, value)| message!("`{key}` to \"{value}\"", key, value));
-            let set = Message::join(set, " and ");
+            let set = Remedy::describe_values(set);
             let (file, then) = match target.stack.as_slice() {
                 [file] => (quoted(file), "run `status` again"),
                 _ => ("the stack file or the chart's values".to_owned(), "apply that"),

@@ -292,9 +292,15 @@ pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
             .reduce(|joined, secret| format!("{joined}, {secret}"))
             .map(|all| unmarked("applications", all)),
         certificate_expiry_fact(&status.certificates, style),
-        status.last_backup.map(|at| unmarked("last backup", when(at))),
+        describe_last_backup(status).map(|words| unmarked("last backup", words)),
         status.continuous_backup.map(|is_current| {
-            unmarked("change log", if is_current { "up to date" } else { "not up to date" }.to_owned())
+            let is_checked = status.stored_backups.is_some_and(|stored| stored.checked);
+            let words = match (is_current, is_checked) {
+                (true, true) => "up to date",
+                (true, false) => "up to date, says the streamer; the store was not checked",
+                (false, _) => "not up to date",
+            };
+            unmarked("change log", words.to_owned())
         }),
         status.guard_repairs.as_deref().map(|repairs| unmarked("guard", describe_guard_repairs(repairs))),
         status.auth.map(|enabled| unmarked("auth", if enabled { "on" } else { "off" }.to_owned())),
@@ -302,6 +308,15 @@ pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
         drift_fact(status.changed_by_others, style),
     ];
     address.into_iter().chain(stages).chain(all.into_iter().flatten()).collect()
+}
+
+fn describe_last_backup(status: &ClusterStatus) -> Option<String> {
+    match status.stored_backups {
+        Some(stored) if stored.checked => {
+            Some(stored.newest_snapshot.map_or("none in the store".to_owned(), when))
+        }
+        _ => Some(format!("{}, says the last Job; the store was not checked", when(status.last_backup?))),
+    }
 }
 
 fn describe_guard_repairs(repairs: &[Repair]) -> String {

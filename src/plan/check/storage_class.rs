@@ -5,6 +5,7 @@ use crate::{
     plan::{
         Blocked, Check, CheckKind, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext,
     },
+    value::reason::Phase,
     value::{command::Command, message::message},
     world::observed::StorageClass,
 };
@@ -64,7 +65,7 @@ fn provisioner_warning(context: PlanContext<'_>, class: &StorageClass) -> Option
     let name = &class.name;
     let has_several_nodes = live.nodes.found().is_some_and(|nodes| nodes.len() > 1);
     let mut pvcs = live.pvcs.found().into_iter().flatten();
-    let has_provided_volume = pvcs.any(|pvc| pvc.class.as_ref() == Some(name) && pvc.phase == "Bound");
+    let has_provided_volume = pvcs.any(|pvc| pvc.class.as_ref() == Some(name) && pvc.phase == Phase::Bound);
     match class.provisioner.as_deref()? {
         // https://github.com/kubernetes/minikube/issues/12360
         "k8s.io/minikube-hostpath" if has_several_nodes => {

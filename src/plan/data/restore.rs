@@ -248,7 +248,8 @@ pub(super) fn check_database_quota(desired: &Desired, bytes: u64) -> Option<Bloc
                 Quantity::from_bytes(etcd.quota)
             ),
             format!(
-                "set `etcd.quota` above {}, and raise `storage.size` if necessary",
+                "set `etcd.quota` above {}, and raise `storage.size` if necessary. Free space in the source's database \
+                 counts too, unless you defragment the source first",
                 Quantity::in_mebibytes(needs)
             ),
         )
@@ -479,7 +480,7 @@ fn check_pods_scheduled(context: PlanContext<'_>) -> Option<Blocked> {
     let mut members = roster.members().take(needed).filter(keeps_volume);
     let name = &members.find_map(|member| member.pod.filter(|pod| pod.node.is_none()))?.name;
     let help = if roster.has_quorum() {
-        message!("first get its pod running again, or use {replace}", replace = Command::replace(name)).into()
+        "first get its pod running again, or replace that member".into()
     } else {
         Help::with_last_resort(
             "first get its pod running again",

@@ -17,6 +17,7 @@ use crate::{
         },
         model::context::PlanContext,
     },
+    value::reason::Phase,
     world::{
         observed::{Pod, Pvc, journal::BootstrapRecord},
         rules::pvcs::was_never_bound,
@@ -57,7 +58,7 @@ fn stuck_bootstrap(context: PlanContext<'_>) -> Option<&BootstrapRecord> {
     let live = &context.observed.live;
     let journal = live.journal.found()?;
     let cannot_start =
-        |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.problem.is_some());
+        |pod: &Pod| !pod.ready && (pod.phase == Phase::Pending || pod.terminating || pod.problem.is_some());
     let is_down = context.roster.etcd_state.is_none() && live.pods.found()?.iter().all(cannot_start);
     let is_first_cluster =
         context.starts_empty() && journal.dormant_clusters.is_empty() && journal.moving.is_none();

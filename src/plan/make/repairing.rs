@@ -30,6 +30,7 @@ use crate::{
         order, recorded_cluster,
         trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
+    value::reason::Phase,
     value::{object::ObjectKey, repair::Repair},
     world::{observed::journal::Replaced, roster::MemberFacts},
 };
@@ -248,7 +249,7 @@ fn members_awaiting_pods(
     let waits = |member: &MemberFacts<'_>| {
         let is_out =
             |old: &Replaced| member.listed.is_none_or(|entry| old.is_still(entry.id, !entry.name.is_empty()));
-        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
+        let runs = member.pod.is_some_and(|pod| pod.phase == Phase::Running && !pod.terminating);
         desired.names.data_in_pods && !runs && resolved_intent.replace.get(&member.name).is_some_and(is_out)
     };
     context.ordinals_where(|member| member.ordinal < replica_count && waits(member))

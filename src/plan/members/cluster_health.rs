@@ -11,7 +11,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Etcd, Precondition, Warning, WarningCode,
+        Action, Blocked, Code, Etcd, Fact, Precondition, Warning, WarningCode,
         model::{
             context::PlanContext,
             facts::{live_quota, running_quota},
@@ -26,18 +26,14 @@ use crate::{
     },
     world::observed::Damage,
     world::{
-        observed::{EtcdState, Observed, Pod, PodProblem},
+        observed::{EtcdState, Observed},
         roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
-            peer_connections, space,
+            space,
         },
     },
 };
-
-/// The advice for when the members appear to be running but this tool cannot reach them.
-pub(super) const TRY_AGAIN: &str =
-    "the members' pods are Ready, so the cluster may be healthy but unreachable from this tool; try again";
 
 /// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
@@ -154,7 +150,7 @@ pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked
         if is_reported_separately {
             None
         } else {
-            Some(blocked_by_unhealthy_voters(context, &health.too_few(precondition)?, &health))
+            Some(blocked_by_unhealthy_voters(roster, &health.too_few(precondition)?, &health))
         }
     });
     let needs_room = |state: &State, precondition: &Precondition| match precondition {
@@ -206,19 +202,10 @@ fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Block
     let stays =
         |member: &&MemberFacts<'_>| first.is_learner(member.ordinal) && !last.left.contains(&member.ordinal);
     let name = &roster.members().find(stays)?.name;
-    let room = if last.space == Space::Full {
-        " together with either `--maintain` or a larger `etcd.quota`"
-    } else {
-        ""
-    };
     Some(Blocked::because(
         Code::Alarm,
         format!("the database became full while {name} was joining"),
-        message!(
-            "use {replace}{room}: the member rejoins once the database has free space",
-            replace = Command::replace(name),
-            room
-        ),
+        "the member has to rejoin once the database has free space",
     ))
 }
 
@@ -303,49 +290,20 @@ fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Block
     })
 }
 
-fn blocked_by_unhealthy_voters(
-    PlanContext { roster, resolved_intent, .. }: PlanContext<'_>,
-    few: &TooFew,
-    health: &Health,
-) -> Blocked {
+fn blocked_by_unhealthy_voters(roster: &Roster<'_>, few: &TooFew, health: &Health) -> Blocked {
     let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
-    let sick: Vec<&MemberFacts<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
-    let pod_problems: Vec<String> = sick
-        .iter()
-        .filter_map(|member| Some(format!("{}: {}", member.name, member.describe_why_down()?)))
-        .collect();
-    let peer_failures: Vec<String> = roster
-        .etcd_state
-        .iter()
-        .flat_map(|etcd_state| peer_connections::confirmed_failures(etcd_state))
-        .map(|failure| failure.to_string())
-        .collect();
-    let help = if roster.seems_healthy_but_unreachable() {
-        TRY_AGAIN.to_owned()
-    } else if pod_problems.is_empty() && !peer_failures.is_empty() {
-        format!("first fix the network ({})", peer_failures.join("; "))
-    } else if resolved_intent.maintain && (pod_problems.is_empty() || !resolved_intent.replace.is_empty()) {
-        "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
-         `--maintain`"
-            .to_owned()
-    } else if pod_problems.is_empty() && sick.iter().all(|member| member.evidence().is_some()) {
-        "first fix the problems reported above, or revert the stack file if a recent edit caused them"
-            .to_owned()
-    } else if pod_problems.is_empty() {
-        "check the pods named here. Revert the stack file if a recent edit broke them, or use `--replace` \
-         to replace a member that is lost"
-            .to_owned()
-    } else if sick.iter().any(|member| member.pod_problem().is_some_and(PodProblem::is_of_image)) {
-        format!("if the stack file names the wrong image, correct or revert it ({})", pod_problems.join("; "))
-    } else {
-        // The data of these members is intact, and a replacement would not start either.
-        format!("first fix what keeps these pods from running ({})", pod_problems.join("; "))
-    };
+    let causes = sick.filter_map(|voter| {
+        Some(Fact::new(
+            "cause",
+            format!("{}: {}", voter.name, roster.at(voter.ordinal?)?.describe_why_down()?),
+        ))
+    });
     Blocked::because(
         Code::Unhealthy,
         format!("{few}: {}", health.complaints().join("; ")),
-        format!("membership changes and restarts wait until every voter is healthy; {help}"),
+        "membership changes and restarts wait until every voter is healthy",
     )
+    .with_facts(causes)
 }
 
 /// Warns about a full database and unhealthy members. Used for plans that do not change the members.
@@ -354,54 +312,16 @@ pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     let Some(etcd_state) = roster.etcd_state.filter(|etcd_state| etcd_state.linearizable) else {
         return Vec::new();
     };
-    let describe_member = |member: &MemberFacts<'_>| {
-        let name = &member.name;
-        let what = roster.member_problem(member)?;
-        if member.identity_mismatch().is_some() {
-            return None;
-        }
-        if let Some(cause) = member.describe_cause_beyond_pod_status() {
-            return Some(message!("{name} {what}: {cause}", name, what, cause));
-        }
-        Some(match member.pod_problem() {
-            Some(problem) => message!(
-                "{name} {what}: its pod is not running ({problem})",
-                name,
-                what,
-                problem = problem.describe()
-            ),
-            None if what == MemberProblem::Corrupt && is_damage_undecided(roster) => {
-                message!("{name} {what}", name, what)
-            }
-            None if matches!(what, MemberProblem::Corrupt | MemberProblem::Damaged) => {
-                message!(
-                    "{name} {what}; {replace} rebuilds it from the other members",
-                    name,
-                    what,
-                    replace = Command::replace(name)
-                )
-            }
-            // Do not suggest `--replace`: the data is probably intact, and a new member would fail the same way.
-            None if member.evidence().is_some() && member.pod.is_some_and(Pod::is_running) => {
-                message!("{name} {what}", name, what)
-            }
-            None => {
-                message!(
-                    "{name} {what}; if its volume is lost, {replace} rebuilds it from the other members",
-                    name,
-                    what,
-                    replace = Command::replace(name)
-                )
-            }
-        })
-    };
     let full = (state.space == Space::Full).then(|| {
         let (reason, help) = describe_full_database(desired, etcd_state);
         WarningCode::DatabaseFull.warning(message!("{reason}; {help}", reason, help))
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
-    let unhealthy =
-        sick.filter_map(describe_member).map(|message| WarningCode::MemberUnhealthy.warning(message));
+    let unhealthy = sick.filter(|member| member.identity_mismatch().is_none()).filter_map(|member| {
+        let why = member.describe_why_down().map_or_default(|why| format!(": {why}"));
+        let text = format!("{} {}{why}", member.name, roster.member_problem(member)?);
+        Some(WarningCode::MemberUnhealthy.warning(text))
+    });
     full.into_iter().chain(unhealthy).collect()
 }
 
@@ -423,13 +343,13 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
     let first = alarms.first()?;
     let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
     let reason = format!("active alarms: {}", all.join(", "));
-    Some(Blocked::because(Code::Alarm, reason, alarm_advice(first, roster)))
+    Some(Blocked::because(Code::Alarm, reason, alarm_advice(first)))
 }
 
 /// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn alarm_advice(alarm: &Alarm, roster: &Roster<'_>) -> Message {
+fn alarm_advice(alarm: &Alarm) -> Message {
     let disarm = Command::fixed("etcdctl alarm disarm");
     if alarm.is_of_space() {
         message!(
@@ -438,12 +358,8 @@ fn alarm_advice(alarm: &Alarm, roster: &Roster<'_>) -> Message {
              clear it",
             disarm
         )
-    } else if alarm.is_of_corruption() && is_damage_undecided(roster) {
-        message!("no majority is known to have the same data, so see docs/runbooks.md#a-corrupt-alarm")
-    } else if alarm.is_of_corruption()
-        && let Some(MemberFacts { name, .. }) = roster.with_id(alarm.member_id)
-    {
-        message!("{replace} rebuilds it from the other members", replace = Command::replace(name))
+    } else if alarm.is_of_corruption() {
+        "etcd refuses every change while the members' data differs".into()
     } else {
         message!("fix the cause, then clear the alarm with {disarm}", disarm)
     }

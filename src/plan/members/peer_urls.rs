@@ -187,7 +187,7 @@ fn peer_tls_change_blocker(
         () if begins_unhealthy && !is_adopting_peer_auto_tls(context) => (
             "a member is unhealthy",
             "first apply with the old mode, and wait until every member is healthy. Run `status` to see \
-             what is wrong, and use `--replace` to rebuild a member that has lost its data",
+             what is wrong",
         ),
         () if moves.iter().any(|moved| moved.before.rollout.rotations.contains_key(&Side::Peer)) => {
             ("the peer CA is being replaced", "first apply the stack with the old mode")

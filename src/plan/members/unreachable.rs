@@ -8,11 +8,9 @@ use std::collections::BTreeSet;
 use super::procedures::{Listed, State};
 use crate::{
     plan::{Warning, WarningCode, model::context::PlanContext},
-    value::{command::Command, message::message},
-    world::{
-        observed::{Journal, Pod, journal::RunRecord},
-        roster::MemberFacts,
-    },
+    value::{command::Command, message::message, reason::Phase},
+    world::observed::{Journal, Pod, journal::RunRecord},
+    world::roster::MemberFacts,
 };
 
 /// Returns the members that are Ready but have not responded since their pod template changed.
@@ -26,10 +24,11 @@ pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());
     // If the pod has not changed, the fault may lie with our own connection.
     let has_changed = |pod: &Pod| match answering.as_slice() {
-        // If there are several members and none responds, our connection is the more likely cause.
+        // If there are several members and none responds, our connection is the more likely cause, unless the user has
+        // reverted the edit.
         [] => {
-            is_from_unfinished_run(pod)
-                && context.roster.members().filter(|member| member.record.is_some()).count() == 1
+            let recorded = context.roster.members().filter(|member| member.record.is_some());
+            is_from_unfinished_run(pod) && (recorded.count() == 1 || is_edit_reverted(context))
         }
         others => {
             others.iter().all(|other| other.revision != pod.revision)
@@ -38,6 +37,11 @@ pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
     };
     let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
     context.ordinals_where(|member| member.response().is_none() && member.pod.is_some_and(runs_changed))
+}
+
+fn is_edit_reverted(PlanContext { desired, observed, .. }: PlanContext<'_>) -> bool {
+    let trial = observed.live.journal.found().and_then(|journal| journal.template_change.trial.as_ref());
+    trial.is_some_and(|trial| trial.is_reverted_by(&desired.stack_hash()))
 }
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
@@ -55,7 +59,7 @@ pub fn revert_advice(context: PlanContext<'_>, restarted: &BTreeSet<usize>) -> O
 /// because learners are not restarted until they are promoted.
 pub fn unresponsive_learner_warning(context: PlanContext<'_>, state: &State) -> Option<Warning> {
     let is_stuck_learner = |member: &&MemberFacts<'_>| {
-        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && pod.problem.is_none());
+        let runs = member.pod.is_some_and(|pod| pod.phase == Phase::Running && pod.problem.is_none());
         let stays = member.ordinal < state.wanted && !state.replace.contains_key(&member.ordinal);
         let is_learner = state.members.get(&member.ordinal) == Some(&Listed::Learner);
         is_learner

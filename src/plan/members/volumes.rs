@@ -20,6 +20,7 @@ use crate::{
         model::{context::PlanContext, facts::matches_storage},
         objects::immutable,
     },
+    value::reason::Phase,
     value::{
         command::Command,
         message::{Message, message},
@@ -51,7 +52,7 @@ fn retained_pvcs<'a>(context: PlanContext<'a>, state: &State) -> Vec<(usize, &'a
 /// Returns true if a bound volume is smaller than `size`. Uses its actual capacity, which may exceed the request.
 fn is_smaller_than(pvc: &Pvc, size: Quantity) -> bool {
     let has = pvc.capacity.or(pvc.requested);
-    pvc.phase == "Bound" && !pvc.terminating && has.is_some_and(|has| has < size)
+    pvc.phase == Phase::Bound && !pvc.terminating && has.is_some_and(|has| has < size)
 }
 
 /// Returns true if a bound volume is smaller than `size`, and its StorageClass or driver cannot expand it at all.
@@ -119,7 +120,7 @@ pub fn members_to_expand_first(
         && state.unrecorded.is_empty()
         && !state.has_alarm;
     context.ordinals_where(|member| {
-        let Some(pod) = member.pod.filter(|pod| pod.phase == "Running") else { return false };
+        let Some(pod) = member.pod.filter(|pod| pod.phase == Phase::Running) else { return false };
         let may_restart = is_cluster_settled && pod.revision.as_deref() == live_revision;
         rollout.small.contains(&member.ordinal)
             && (state.quorum || rollout.crashing.contains(&member.ordinal))

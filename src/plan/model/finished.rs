@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::rollback::Rollback;
 use crate::{
     plan::{CheckOutcome, Cost, Draft, Verb},
+    value::message::Message,
     value::object::Kind,
 };
 
@@ -63,6 +64,13 @@ impl Plan {
             }
         }
         Plan(plan)
+    }
+
+    /// Sets the next step in the help of the blocker at `index`. The digest does not cover any help.
+    pub(in crate::plan) fn set_next_step(&mut self, index: usize, step: Message) {
+        if let Some(help) = &mut self.0.blocked[index].help {
+            help.next_step = Some(step);
+        }
     }
 
     /// Returns an edited copy with the same digest.

@@ -11,6 +11,8 @@ pub struct Help {
     pub advice: Message,
     /// What to do if the advice cannot work.
     pub last_resort: Option<Box<ConditionalStep>>,
+    /// The adviser's next step, if the blocker is about the cluster's health.
+    pub next_step: Option<Message>,
 }
 
 /// A step that is only safe under a condition which this tool cannot check.
@@ -30,11 +32,20 @@ impl Help {
         step: impl Into<Message>,
     ) -> Self {
         let last_resort = ConditionalStep { condition: condition.into(), step: step.into() };
-        Help { advice: advice.into(), last_resort: Some(Box::new(last_resort)) }
+        Help { advice: advice.into(), last_resort: Some(Box::new(last_resort)), next_step: None }
     }
 
-    /// Returns the advice, followed by the last resort.
+    /// Returns the whole help.
     pub fn message(&self) -> Message {
+        let mut whole = self.without_next_step();
+        if let Some(step) = &self.next_step {
+            whole.push(message!(". Next: {step}", step));
+        }
+        whole
+    }
+
+    /// Returns the advice and the last resort, for output that has a `Next:` line of its own.
+    pub(crate) fn without_next_step(&self) -> Message {
         let advice = &self.advice;
         match self.last_resort.as_deref() {
             None => advice.clone(),
@@ -53,13 +64,13 @@ impl Help {
     pub(crate) fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
         let last_resort = self.last_resort.as_deref_mut().into_iter();
         let last_resort = last_resort.flat_map(|ConditionalStep { condition, step }| [condition, step]);
-        [&mut self.advice].into_iter().chain(last_resort)
+        [&mut self.advice].into_iter().chain(last_resort).chain(&mut self.next_step)
     }
 }
 
 impl<T: Into<Message>> From<T> for Help {
     fn from(advice: T) -> Self {
-        Help { advice: advice.into(), last_resort: None }
+        Help { advice: advice.into(), last_resort: None, next_step: None }
     }
 }
 

@@ -11,7 +11,7 @@ use crate::{
     plan::model::{change, facts::replicas},
     value::{
         field::{self, Owner, Path},
-        object::{Object, ObjectKey},
+        object::{Kind, Object, ObjectKey},
     },
     world::observed::{DryRun, Live, Lookup, Observed},
 };
@@ -63,7 +63,16 @@ pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
 
 /// Returns the result of dry-running `next_pod`, if the API server accepted the pod.
 pub fn admitted_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<&'a Object> {
-    admitted_object(observed, &next_pod(desired, &observed.live)?.key)
+    admitted_object(observed, &dry_run_of_next_pod(desired, observed)?.0)
+}
+
+/// Returns the key of `next_pod` and the API server's response, if the pod has had a dry run.
+pub fn dry_run_of_next_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<(ObjectKey, &'a DryRun)> {
+    // Comparing the templates is slow, and a plan without changes has no dry run of a pod.
+    observed.dry_runs.keys().find(|key| key.kind == Kind::Pod)?;
+    let key = next_pod(desired, &observed.live)?.key;
+    let response = observed.dry_runs.get(&key)?;
+    Some((key, response))
 }
 
 /// Returns an object with any changes made by admission, if the API server accepted its dry run.
@@ -113,8 +122,8 @@ fn has_changes_at(fields: &[&str], wanted: &Object, live: &Object) -> bool {
     let root = Path::of(fields);
     let [wanted_part, live_part] =
         [wanted, live].map(|object| fields.iter().fold(&object.body, |value, field| &value[field]));
-    let owners = field::owners(&live.body);
-    let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
+    let owners = field::owners_where(&live.body, Owner::is_us);
+    let mut ours = owners.iter().flat_map(Owner::leaves);
     // The first condition finds added and changed fields. The second also finds removed fields.
     !change::contains_sent_fields(wanted_part, live_part)
         || ours.any(|path| path.is_within(&root) && !is_still_wanted(path, wanted, live))

@@ -9,7 +9,7 @@ use super::{adopt, adopt_cluster};
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Fact, Intent, model::object_owner::others, objects::dry_runs::next_pod,
+        Blocked, Code, Fact, Intent, model::object_owner::others, objects::dry_runs::dry_run_of_next_pod,
         recorded_cluster,
     },
     value::{
@@ -102,9 +102,9 @@ fn describe_stateful_set(found: &Object) -> String {
 
 /// Finds a pod that has a member's name but lacks the stack's labels.
 fn conflicting_pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
-    let key = next_pod(desired, &observed.live)?.key;
+    let (key, response) = dry_run_of_next_pod(desired, observed)?;
     let is_absent = observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent);
-    (is_absent && observed.dry_runs.get(&key) == Some(&DryRun::Exists)).then_some(key)
+    (is_absent && *response == DryRun::Exists).then_some(key)
 }
 
 /// Lists the other cluster's PVCs and the objects that it needs.

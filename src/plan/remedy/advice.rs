@@ -15,6 +15,7 @@ use serde::Serialize;
 use super::Remedy;
 use crate::{
     plan::Help,
+    value::command::Command,
     value::message::{Message, message},
 };
 
@@ -55,7 +56,7 @@ impl From<Remedy> for Advice {
 }
 
 impl From<Help> for Advice {
-    fn from(Help { advice, last_resort }: Help) -> Self {
+    fn from(Help { advice, last_resort, .. }: Help) -> Self {
         match last_resort {
             None => Remedy::ByHand { what: advice }.into(),
             Some(last_resort) => {
@@ -102,9 +103,15 @@ impl Advice {
 
     /// Flattens the advice into a single remedy, for a place that has no room for a separate last resort.
     pub(super) fn into_remedy(self) -> Remedy {
-        let Some(LastResort { try_first, condition, step }) = self.last_resort else { return self.remedy };
-        let help = Help::with_last_resort(as_sentence(&try_first), condition, as_sentence(&step));
-        Remedy::ByHand { what: help.message() }
+        if self.last_resort.is_some() { Remedy::ByHand { what: self.into_message() } } else { self.remedy }
+    }
+
+    /// Flattens the advice into one text.
+    pub(in crate::plan) fn into_message(self) -> Message {
+        let Some(LastResort { try_first, condition, step }) = self.last_resort else {
+            return as_sentence(&self.remedy);
+        };
+        Help::with_last_resort(as_sentence(&try_first), condition, as_sentence(&step)).message()
     }
 
     /// Turns the last resort's step, if there is one, into written instructions.
@@ -131,11 +138,18 @@ impl Advice {
 
 fn as_sentence(step: &Remedy) -> Message {
     match step {
-        Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } => {
+        Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } | Remedy::Save { purpose, .. } => {
             let command = step.command().map_or_default(Message::from);
             message!("run {command}, which {purpose}", command, purpose)
         }
-        Remedy::Save { purpose, .. } | Remedy::Edit { purpose, .. } => purpose.clone(),
-        Remedy::ByHand { what } | Remedy::NoCopy { what } | Remedy::Choose { what, .. } => what.clone(),
+        Remedy::Edit { set, purpose } => {
+            message!("set {values}, because {purpose}", values = Remedy::describe_values(set), purpose)
+        }
+        Remedy::Choose { what, .. } => message!(
+            "choose the data to continue with, because {what}. {status} lists the choices",
+            what,
+            status = Command::tool("status")
+        ),
+        Remedy::ByHand { what } | Remedy::NoCopy { what } => what.clone(),
     }
 }

@@ -9,6 +9,7 @@
 use crate::{
     desired::Desired,
     plan::{Intent, Plan, data::served, model::context::PlanContext},
+    value::reason::Phase,
     value::{
         command::Command,
         message::{Message, message},
@@ -28,7 +29,7 @@ pub fn unread_volumes(PlanContext { desired, roster, .. }: PlanContext<'_>) -> M
     }
     // If a member has started on a PVC, etcd's exit message tells us what the PVC contains.
     let is_unread = |member: &&MemberFacts<'_>| {
-        member.pvc.is_some_and(|pvc| pvc.phase == "Bound")
+        member.pvc.is_some_and(|pvc| pvc.phase == Phase::Bound)
             && !member.may_hold_data()
             && member.crash_output().is_none()
     };

@@ -16,6 +16,7 @@ use crate::{
     },
     world::{observed::PodProblem, roster::MemberFacts, rules::starting::StartFailure},
 };
+use std::collections::BTreeSet;
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
@@ -166,9 +167,12 @@ pub(super) fn plan_taking_fields(
 ) -> Option<(PlannedAdvice, String)> {
     let mut take = blocking_fields(plain_plan);
     take.extend(added_since_last_apply(context, plain_plan).into_iter().filter(&is_suspect));
-    let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
+    let manager = &take.iter().find(|owned| is_suspect(owned))?.manager;
+    let suspects = take.iter().filter(|owned| is_suspect(owned) && owned.manager == *manager);
+    let objects = BTreeSet::from_iter(suspects.map(|owned| format!("{}/{}", owned.kind, owned.name)));
+    let objects = Vec::from_iter(objects).join(" and ");
     let purpose = format!(
-        "undoes what {manager} has changed in {kind}/{name}, because that change may {effect}. Stop that \
+        "undoes what {manager} has changed in {objects}, because that change may {effect}. Stop that \
          program first, or it may repeat the change"
     );
     let planned = PlannedAdvice::plan_with_needed_flags(

@@ -7,6 +7,7 @@
 use super::Remedy;
 use crate::{
     plan::{Action, Plan, members::member_state::current_revision, model::context::PlanContext},
+    value::reason::Reason,
     value::{
         command::Command,
         message::{Message, message},
@@ -31,7 +32,7 @@ pub fn fix_cause(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> 
 }
 
 /// Returns `None` if no cause is known, because the member may still be starting.
-fn describe_fix(first: &MemberFacts<'_>) -> Option<Message> {
+pub fn describe_fix(first: &MemberFacts<'_>) -> Option<Message> {
     let name = &first.name;
     if let Some(cause) = first.certain_cause() {
         return Some(cause.suggest_fix(name).into());
@@ -39,7 +40,7 @@ fn describe_fix(first: &MemberFacts<'_>) -> Option<Message> {
     let problem = first.pod_problem()?;
     Some(if problem.is_of_image() {
         message!("let the nodes pull the image of {name}, or correct `[image]`", name)
-    } else if problem.reason == "Unschedulable" {
+    } else if problem.reason == Reason::Unschedulable {
         message!(
             "provide a node and a volume for {name}, or correct `[placement]`, `[resources]` or `[storage]`",
             name

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Advice, Remedy,
+    Advice, Remedy, advise_replacing,
     causes::{delete, kubectl_remedy},
     new_pods::suggest_recreating_pods,
 };
@@ -102,7 +102,7 @@ fn advise_rescheduling_on_volume_node(
     if !problem.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
-    let replace = Remedy::ByHand { what: message!("run {replace}", replace = Command::replace(name)) };
+    let replace = || advise_replacing(context, name);
     if let Some(node) = node
         && problem.is_anti_affinity_conflict()
         && let Some(other) =
@@ -125,7 +125,7 @@ fn advise_rescheduling_on_volume_node(
         return Some(Advice::with_manual_last_resort(
             add.into(),
             "a node is available but cannot access that volume",
-            replace,
+            replace(),
         ));
     }
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
@@ -144,7 +144,7 @@ fn advise_rescheduling_on_volume_node(
             let what = message!("{what}{retry}", what, retry = suggest_recreating_pods(context));
             return Some(Remedy::ByHand { what }.into());
         }
-        _ if roster.has_quorum() => replace,
+        _ if roster.has_quorum() => replace(),
         _ => delete(
             context,
             "pvc",

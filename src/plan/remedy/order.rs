@@ -108,8 +108,12 @@ const RULES: &[Rule] = &[
         Some(unexplained::offer_recovery_without_quorum(context, path::fix_peer_connection(context)?))
     }),
     Conditional(unexplained::generic_advice),
-    // This rule assumes healthy members, so it comes last.
+    // Any fault of another member matters more than a restart that is still in time.
+    Plain(template::wait_for_restarting_member),
+    // These rules assume that no member is down, so they come last.
     Plain(path::advise_on_external_network_fault),
+    Conditional(restarting::advise_between_restarts),
+    Plain(|context, _| path::advise_on_unreachable_members(context)),
 ];
 
 pub(super) fn first_matching_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {

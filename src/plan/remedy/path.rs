@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     plan::{Plan, applications::probes, model::context::PlanContext},
-    value::{message::message, object::Kind},
+    value::{command::Command, message::message, object::Kind},
     world::{
         roster::{Endpoint, MemberFacts, Mismatch},
         rules::{causes::Cause, peer_connections, stopping::Obstacle},
@@ -143,4 +143,19 @@ pub fn advise_on_external_network_fault(context: PlanContext<'_>, plain_plan: &P
     };
     let what = message!("{what}. Restarting or replacing a member will not fix this", what);
     plain_plan.is_empty().then_some(Remedy::ByHand { what })
+}
+
+/// Advises retrying or probing from inside the cluster, if the only known failure is that this tool cannot connect.
+pub fn advise_on_unreachable_members(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Option<Remedy> {
+    roster.seems_healthy_but_unreachable().then(|| Remedy::ByHand {
+        what: message!(
+            "run {status} again{or_probe}. This tool cannot connect, but the cluster may still be serving \
+             clients, so do not restart or replace any member",
+            status = Command::tool("status"),
+            or_probe = probes::command(desired).map_or_default(|command| message!(
+                ", or test from inside the cluster with {command}",
+                command
+            )),
+        ),
+    })
 }

@@ -6,7 +6,7 @@
 //! For example, someone has pointed the liveness probe at the client port, and the kubelet stops every member after
 //! 30 seconds. The advice is an `apply` with a `--take` for each edited field, even while all members are serving.
 
-use super::{PlannedAdvice, Remedy, edits};
+use super::{Advice, PlannedAdvice, Remedy, caveats, edits, fallback_remedy};
 use crate::{
     desired::Desired,
     plan::Grant,
@@ -16,7 +16,7 @@ use crate::{
     },
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
     world::{
-        observed::{LastExit, Live, PodProblem, ProbeKind},
+        observed::{LastExit, Live, Observed, PodProblem, ProbeKind},
         roster::MemberFacts,
         rules::restarts::{self, Restart},
     },
@@ -56,6 +56,24 @@ pub fn stop_repeated_kills(context: PlanContext<'_>, plain_plan: &Plan) -> Optio
     }
 }
 
+/// Advises on members that keep restarting, at a moment when none is known to be down. The stack file may already have
+/// the fix, such as a higher memory limit.
+pub fn advise_between_restarts(
+    PlanContext { desired, observed: Observed { live, .. }, roster, now, .. }: PlanContext<'_>,
+    plain_plan: &Plan,
+) -> Option<Advice> {
+    let restarting = restarts::repeated(live, now);
+    let is_resumable = plain_plan.is_applicable() && Intent::default().unfinished_run(live).is_some();
+    let has_alarm = roster.etcd_state.is_some_and(|etcd_state| !etcd_state.alarms.is_empty());
+    if is_resumable || has_alarm || roster.members().any(|member| roster.member_problem(member).is_some()) {
+        None
+    } else if !restarting.is_empty() && may_stop_restarts(desired, live, plain_plan, &restarting) {
+        Some(fallback_remedy(plain_plan, &caveats::rollback(plain_plan, desired, live), None, now))
+    } else {
+        investigate_restarts(desired, &restarting).map(Advice::from)
+    }
+}
+
 /// Whether the member could serve if it were left running. A member that fails its startup probe has never served, and
 /// a member that was removed from the cluster exits with 0 by itself.
 fn is_intact_but_killed(
@@ -87,7 +105,7 @@ fn plan_new_template(
 
 /// Whether the plan gives a restarting member other probes, resources or arguments. A plan that also changes the image
 /// does not count, because an upgrade should not begin on an unstable cluster.
-pub fn may_stop_restarts(desired: &Desired, live: &Live, plan: &Plan, restarts: &[Restart<'_>]) -> bool {
+fn may_stop_restarts(desired: &Desired, live: &Live, plan: &Plan, restarts: &[Restart<'_>]) -> bool {
     let Some(set) = live.object(&desired.names.stateful_set()) else { return false };
     let is_relevant = |path: &str| RELEVANT_FIELDS.iter().any(|part| path.contains(part));
     // An interrupted run may have changed the StatefulSet, but not yet the pods.
@@ -150,7 +168,7 @@ fn advise_apply_in_any_phase(
 }
 
 /// Advises finding out why these members keep restarting. Returns `None` if `restarts` is empty.
-pub fn investigate_restarts(desired: &Desired, restarts: &[Restart<'_>]) -> Option<Remedy> {
+fn investigate_restarts(desired: &Desired, restarts: &[Restart<'_>]) -> Option<Remedy> {
     let Restart { pod, exit, .. } = restarts.first()?;
     let names = join_with_and(&Vec::from_iter(restarts.iter().map(|restart| restart.pod.name.as_str())));
     // A probe that failed at an earlier exit does not explain a panic.

@@ -8,8 +8,8 @@
 use super::{Advice, PlannedAdvice, Remedy};
 use crate::{
     plan::{
-        Intent, Plan,
-        failed_start::FailedStart,
+        Code, Intent, Plan,
+        failed_start::{FailedStart, restarting_member},
         model::{change::differences, context::PlanContext},
         stops,
     },
@@ -34,6 +34,20 @@ pub fn revert_if_member_cannot_start(context: PlanContext<'_>, plain_plan: &Plan
     }
     let what = message!("{fix}. {problem}", fix = failed.describe_fix(), problem = failed.describe());
     Some(Remedy::ByHand { what }.into())
+}
+
+/// Advises waiting if a plan is blocked only because an unfinished run has just restarted a member.
+pub fn wait_for_restarting_member(
+    PlanContext { desired, observed, roster, now, .. }: PlanContext<'_>,
+    plain_plan: &Plan,
+) -> Option<Remedy> {
+    let name = restarting_member(desired, &observed.live, roster, now)?;
+    let what = format!(
+        "wait until the pod of {name} is Ready, and then apply again. It is restarting for the unfinished run"
+    );
+    let is_blocked =
+        plain_plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::NoQuorum));
+    is_blocked.then(|| Remedy::ByHand { what: what.into() })
 }
 
 /// Advises reverting a pod template that prevents members from dialing their peers.

@@ -14,7 +14,8 @@
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, new_pods::suggest_recreating_pods,
+    Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, first_member,
+    new_pods::suggest_recreating_pods,
 };
 use crate::{
     plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::context::PlanContext},
@@ -25,7 +26,11 @@ use crate::{
         object::Kind,
         quantity::join_with_and,
     },
-    world::{observed::Pod, roster::MemberFacts, rules::causes::Cause},
+    world::{
+        observed::{Pod, PodProblem},
+        roster::MemberFacts,
+        rules::causes::Cause,
+    },
 };
 
 const GENERIC_FIX: &str = "fix what is shown above";
@@ -58,9 +63,16 @@ pub fn generic_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Adv
     if !context.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
-    // A new pod or member would have the same network problem, and a guess does not justify deleting either.
     if let Some(member) =
-        explained.filter(|member| member.cause_from_evidence().is_some_and(Cause::is_network_failure))
+        stuck.iter().find(|member| member.pod_problem().is_some_and(PodProblem::is_of_image))
+    {
+        return Some(Remedy::ByHand { what: first_member::describe_fix(member)? }.into());
+    }
+    // A new pod or member would have the same network problem, and a guess does not justify deleting either. A disk
+    // that is still attached elsewhere comes back by itself.
+    let needs_no_new_pod = |cause: &Cause| cause.is_network_failure() || *cause == Cause::AttachedElsewhere;
+    if let Some(member) =
+        explained.filter(|member| member.cause_from_evidence().is_some_and(needs_no_new_pod))
     {
         let what = message!(
             "{fix}. Then run {status} again",

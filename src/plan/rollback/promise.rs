@@ -8,9 +8,14 @@ use crate::{
     desired::{Desired, revocation::STAMP},
     plan::{
         Action, Draft, NoRollback, Plan, RestartReason, Rollback, Step, check::placement::has_autoscaler,
+        failed_start::FailedStart,
     },
     value::{object::Object, version::Version},
-    world::{observed::Live, rules::starting::RollbackTerms},
+    world::{
+        observed::{Live, Observed},
+        roster::Roster,
+        rules::starting::RollbackTerms,
+    },
 };
 
 /// Returns what the run does if a member cannot start, or `None` if the plan is blocked or restarts no member.
@@ -46,6 +51,25 @@ pub(crate) fn terms(plan: &Plan, desired: &Desired, live: &Live) -> Option<Rollb
         changes_version: promise == Rollback::UnlessNewVersionRan,
         has_autoscaler: has_autoscaler(desired, live),
     })
+}
+
+/// Whether the plan only finishes the rollback that an interrupted run's plan promised. The approval of that plan
+/// covers it.
+pub(crate) fn is_promised_rollback(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
+    let live = &observed.live;
+    let is_reverted = FailedStart::find(desired, live, &Roster::of(&desired.names, observed))
+        .is_some_and(|failed| failed.is_file_reverted() && failed.settings_to_keep().is_none());
+    // The run would not have renewed a certificate, written a client's Secret or changed `tool.require_expect`.
+    let is_undo = |action: &Action| match action {
+        Action::Bind { .. } | Action::RequireExpect | Action::StopRequiringExpect { .. } => false,
+        _ => obstacle(action).is_none(),
+    };
+    is_reverted
+        && live.journal.found().is_some_and(|journal| journal.unfinished().is_some())
+        && plan.is_applicable()
+        && !is_other_operation(plan)
+        && !plan.grants().has_lasting_effect()
+        && actions(&plan.steps).all(is_undo)
 }
 
 /// Fails if the StatefulSet's current template is unknown, or may not work any more once the run has begun.

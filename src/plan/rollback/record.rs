@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     plan::{
         Action, Draft, Plan, Warning, WarningCode,
-        failed_start::{KEEP_SIZE, describe_fix, down_for_other_reasons, read_record, stack_hash},
+        failed_start::{KEEP_SIZE, describe_fix, down_for_other_reasons, read_record},
     },
     value::{
         canonical::sha256,
@@ -47,7 +47,7 @@ pub(crate) fn record_at_start(
             .filter_map(|pod| pod.revision.clone())
             .filter(|other| other != revision)
             .collect(),
-        previous_stack: previous.as_ref().map(|previous| stack_hash(&previous.desired)),
+        previous_stack: previous.as_ref().map(|previous| previous.desired.stack_hash()),
         changes_version: may_change_version(plan, desired, live),
         changes_trust: changes_trust(steps, desired, previous.as_ref()),
         grows_volumes: actions(steps).any(|action| matches!(action, Action::Grow { .. })),
@@ -171,8 +171,7 @@ pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live)
     let is_complete = run.finished_at.is_some()
         || run.is_repair()
         || is_complete_rollback_of_earlier_release(desired, live);
-    let is_reverted =
-        record.trial.as_ref().is_some_and(|trial| trial.previous_stack == Some(stack_hash(desired)));
+    let is_reverted = record.trial.as_ref().is_some_and(|trial| trial.is_reverted_by(&desired.stack_hash()));
     if failure.rollback != *digest || !is_complete || !has_edit && !is_reverted && !plan.is_empty() {
         return None;
     }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::{Previous, record::failed_template};
 use crate::{
     desired::{Desired, desired, guard, parse_applied_stack},
-    plan::{Action, Placeholder, Plan, adjust_to_live, failed_start::stack_hash},
+    plan::{Action, Placeholder, Plan, adjust_to_live},
     stack::{changed_keys, with_volumes_of},
     value::{
         command::Command,
@@ -164,7 +164,7 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
     let failure = failed_template(desired, run.ordinal, run.digest, run.helm.clone(), now);
     let mut record = TemplateRecord { failure: Some(failure.clone()), ..run.record.clone() };
     if let Some(trial) = &mut record.trial {
-        trial.previous_stack = Some(stack_hash(&recorded));
+        trial.previous_stack = Some(recorded.stack_hash());
         trial.grows_volumes = grown_size(performed).is_some();
     }
     let has_taken_fields = !run.plan.resolved_intent.take.is_empty();

@@ -1,6 +1,7 @@
 //! What to do after a probe.
 
 use jiff::{SignedDuration, Timestamp};
+use serde_json::Value;
 
 use super::{AttemptOutcome, Probed, Probing};
 use crate::{
@@ -17,7 +18,7 @@ use crate::{
         path_stage::PathStage,
         quantity::join_with_and,
     },
-    world::rules::policies::is_client_blocked,
+    world::rules::policies::{is_client_blocked, is_dns_blocked},
 };
 
 /// If a member exited this recently, it might have been down when the probe tried to connect.
@@ -77,6 +78,7 @@ pub(super) fn describe_next_step(
     probing @ Probing { desired, observed, status, sender, .. }: Probing<'_>,
     probed: &Probed,
     outcomes: &[(&str, AttemptOutcome)],
+    egress_policies: &[&Value],
     now: Timestamp,
 ) -> Message {
     let run_status = message!("run {status}", status = Command::tool("status"));
@@ -127,6 +129,12 @@ pub(super) fn describe_next_step(
         Some(PathStage::Connection | PathStage::Quorum) if !status.restarting.is_empty() => {
             message!("{run_status} for advice on the restarts", run_status)
         }
+        Some(PathStage::Name) if is_dns_blocked(egress_policies) => message!(
+            "allow UDP and TCP port 53 in an egress NetworkPolicy in {namespace}. No rule of the policies that \
+             select this pod allows DNS. {label_hint}",
+            namespace,
+            label_hint,
+        ),
         Some(PathStage::Name) => message!(
             "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy \
              blocks port 53. {label_hint}",

@@ -13,6 +13,7 @@ use crate::{
     plan::applications,
     report::{defragmentations, restarts},
     value::{
+        access::Keys,
         command::Command,
         key::Key,
         message::{Message, message},
@@ -66,11 +67,13 @@ pub(super) fn slow_request_note<'a>(attempts: impl Iterator<Item = &'a Attempt>)
 /// Lists the requests that members refused between two observations, most frequent first. Returns `None` if there
 /// were none. Only members whose metrics were read both times are counted.
 ///
-/// `logged` holds the errors that members logged for requests in that time, or why no log could be read.
+/// `logged` holds the errors that members logged for requests in that time, or why no log could be read. `readable`
+/// are the keys that the probe's user may read.
 pub fn refused_requests_note(
     before: &Observed,
     after: &Observed,
     logged: &Result<BTreeSet<String>, String>,
+    readable: &[Keys],
 ) -> Option<String> {
     let earlier = metrics_by_member(before);
     let samples: Vec<_> = metrics_by_member(after)
@@ -92,6 +95,13 @@ pub fn refused_requests_note(
     }
     let mut increases: Vec<_> = increases.into_iter().filter(|(_, count)| *count > 0).collect();
     increases.sort_by_key(|(_, count)| Reverse(*count));
+    let has_code = |code: &str| increases.iter().any(|((_, refused), _)| refused == code);
+    let ranges = if has_code("PermissionDenied") { describe_ranges(readable) } else { String::new() };
+    // etcd also logs this error for its own health check, which has no token.
+    let is_relevant = |error: &&String| *error != "invalid auth token" || has_code("Unauthenticated");
+    let logged =
+        logged.as_ref().map(|errors| BTreeSet::from_iter(errors.iter().filter(is_relevant).cloned()));
+    let logged = describe_logged_errors(&logged.map_err(String::clone));
     let kinds: Vec<String> = increases
         .into_iter()
         .take(MAX_REFUSAL_KINDS)
@@ -99,11 +109,19 @@ pub fn refused_requests_note(
         .collect();
     (!kinds.is_empty()).then(|| {
         format!(
-            "while the probe ran, members refused these requests (totals for all clients): {}{}",
-            kinds.join(", "),
-            describe_logged_errors(logged)
+            "while the probe ran, members refused these requests (totals for all clients): {}{logged}{ranges}",
+            kinds.join(", ")
         )
     })
+}
+
+fn describe_ranges(readable: &[Keys]) -> String {
+    let ranges = Vec::from_iter(readable.iter().map(Keys::to_string));
+    let ranges = if ranges.is_empty() { "nothing".to_owned() } else { ranges.join(", ") };
+    format!(
+        ". The probe's user may read: {ranges}. A request must lie wholly inside the ranges of its user, which \
+         `[[auth.roles]]` sets"
+    )
 }
 
 /// Returns sentences to append to the note. Empty if nothing was logged, since etcd does not log every refusal.

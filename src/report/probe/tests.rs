@@ -262,7 +262,7 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
             etcd_state.statuses.keys().map(|name| (name.clone(), Ok(metrics.clone()))).collect();
         observed
     };
-    let note_with = |logged| notes::refused_requests_note(&after(2), &after(9), &logged).unwrap();
+    let note_with = |logged| notes::refused_requests_note(&after(2), &after(9), &logged, &[]).unwrap();
     let old_token = note_with(Ok(["auth: revision in header is old".to_owned()].into()));
     assert!(
         old_token.contains("logged \"auth: revision") && old_token.contains("log in again"),
@@ -270,11 +270,11 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
     );
     assert!(note_with(Err("forbidden".into())).ends_with("could not be read: forbidden"));
     let nothing = Ok(BTreeSet::new());
-    let note = note_with(nothing.clone());
+    let note = note_with(Ok(["invalid auth token".to_owned()].into()));
     assert!(note.ends_with(": 21 Put with NotFound (for example, an expired lease)"), "{note}");
-    assert_eq!(notes::refused_requests_note(&after(9), &after(2), &nothing), None);
+    assert_eq!(notes::refused_requests_note(&after(9), &after(2), &nothing, &[]), None);
     assert!(
-        notes::refused_requests_note(&plan_quickstart_with("").observed, &after(9), &nothing)
+        notes::refused_requests_note(&plan_quickstart_with("").observed, &after(9), &nothing, &[])
             .unwrap()
             .contains("cannot check")
     );

@@ -5,12 +5,9 @@ use jiff::Timestamp;
 use super::{Next, State};
 use crate::{
     desired::Desired,
-    plan::{self, Advice, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
-    value::{
-        command::Command,
-        message::{Message, message},
-    },
-    world::{observed::Observed, roster::Roster, rules::restarts},
+    plan::{self, Advice, Code, Plan, Remedy, move_in::Unfinished},
+    value::message::{Message, message},
+    world::observed::Observed,
 };
 
 /// The observation and conclusions that the advice is based on.
@@ -30,10 +27,8 @@ pub struct Situation<'a> {
 /// Returns the first advice that applies:
 ///
 /// 1. The result of the rules in `plan::remedy`.
-/// 2. If members keep restarting but are not known to be down, apply a pending fix or find the cause.
-/// 3. Check again, if the only known failure is that this tool cannot connect to the members.
-/// 4. Correct an edit that was rolled back, or resume an unfinished run.
-/// 5. A fallback, so that the user always gets advice when the cluster is down, or when a run cannot be resumed.
+/// 2. Correct an edit that was rolled back, or resume an unfinished run.
+/// 3. A fallback, so that the user always gets advice when the cluster is down, or when a run cannot be resumed.
 pub fn remedy(
     Situation { plan, desired, observed, state, next, lock_holder, now }: Situation<'_>,
 ) -> Option<Advice> {
@@ -44,22 +39,13 @@ pub fn remedy(
     if let Some(advice) = plan::advice(desired, observed, plan, now) {
         return Some(advice);
     }
-    let restarting = restarts::repeated(&observed.live, now);
-    if !is_down && !restarting.is_empty() && next != Some(Next::ApplyAgain) {
-        // The stack file may already have the fix, such as a higher memory limit.
-        if plan::may_stop_restarts(desired, &observed.live, plan, &restarting) {
-            return Some(plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now));
-        }
-        return plan::investigate_restarts(desired, &restarting).map(Advice::from);
-    }
-    let unreached = if state == State::Unknown { unreachable_advice(desired, observed) } else { None };
     let rolled_back = if lock_holder.is_none() {
         plan::rollback::advice_after_rollback(plan, desired, &observed.live)
     } else {
         None
     };
-    unreached
-        .or(rolled_back.map(|what| Remedy::ByHand { what }))
+    rolled_back
+        .map(|what| Remedy::ByHand { what })
         .or_else(|| resume_advice_with_allowances(plan, &rollback_caveat, next))
         .map(Advice::from)
         .or_else(|| needs_advice.then(|| plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now)))
@@ -106,18 +92,4 @@ fn resume_advice_with_allowances(
     let flags = plan.grants().flags();
     let purpose = message!("resumes the run that did not finish{rollback_caveat}", rollback_caveat);
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
-}
-
-/// Advises retrying or probing from inside the cluster, if the only known failure is that this tool cannot connect.
-fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
-    Roster::of(&desired.names, observed).seems_healthy_but_unreachable().then(|| Remedy::ByHand {
-        what: message!(
-            "run {status} again{or_probe}. This tool cannot connect, but the cluster may still be serving \
-             clients, so do not restart or replace any member",
-            status = Command::tool("status"),
-            or_probe = probes::command(desired)
-                .map(|command| message!(", or test from inside the cluster with {command}", command))
-                .unwrap_or_default(),
-        ),
-    })
 }

@@ -20,7 +20,7 @@ use crate::{
         certificate::Side,
         field,
         message::message,
-        object::{Kind, items},
+        object::{Kind, ObjectKey, items},
         path_stage::PathStage,
     },
     world::{
@@ -127,19 +127,19 @@ fn service_failures(
     }
     let Some(spec) = live.object(&key).map(|service| &service.body["spec"]) else { return failures };
     let seen_on_service = || Seen::new(format!("Service {}", key.name), now, describe_routing(spec));
-    let edit =
-        drift.iter().flat_map(|drift| &drift.fields).filter(|field| field.object == key).find_map(|field| {
+    let describe_edit = |key: &ObjectKey, who: &str| {
+        let mut fields = drift.iter().flat_map(|drift| &drift.fields).filter(|field| field.object == *key);
+        fields.find_map(|field| {
             let is_routing = field.path.starts_with("spec.selector")
                 || field.path.starts_with("spec.ports") && field.applied.is_some();
-            if !is_routing {
-                return None;
-            }
-            let manager = &field.by.as_ref()?.manager;
-            Some(format!(
-                "{manager} has changed `{}` of `{key}`, which clients need to reach the members",
-                field.path
-            ))
-        });
+            let manager = &field.by.as_ref().filter(|_| is_routing)?.manager;
+            Some(format!("{manager} has changed `{}` of `{key}`, which {who}", field.path))
+        })
+    };
+    let edit = describe_edit(&key, "clients need to reach the members").map(|edit| {
+        let of_peers = describe_edit(&desired.names.peer_service(), "members need to reach each other");
+        edit + &of_peers.map_or_default(|edit| format!("; {edit}"))
+    });
     // The stack file may contain an unapplied port change, so also accept the port that the pods use now.
     let pods = live.pods.found().into_iter().flatten();
     let ports: Vec<u16> =

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 
 use super::{
     ClusterStatus, Next, State, attention, clients, differences, disks, guard, monitoring, rejected,
-    schedule, slowness, streamer, zones,
+    schedule, slowness, stored, streamer, zones,
 };
 use crate::{
     desired::Desired,
@@ -43,7 +43,6 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
     let release_warnings =
         helm::last_release(live).into_iter().flat_map(|release| helm::release_warnings(&release));
     status.add_notes(release_warnings.map(|warning| warning.message));
-    status.add_notes(live.snapshots.unread.clone());
     status.add_notes(plan::backup_choice::assess_backups(desired, live).describe_unrestorable_timelines());
     if status.state != State::Unhealthy {
         // A running or hibernating cluster looks fine even while its PVCs are being deleted.
@@ -115,6 +114,7 @@ fn add_auxiliary_findings(
     let streamer = streamer::state(desired, live, now);
     status.continuous_backup = streamer.is_ready;
     status.add_attention(streamer.problem);
+    stored::add(status, live);
     status.add_notes(streamer::gap_note(desired, live, now));
     status.add_attention(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)

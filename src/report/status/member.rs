@@ -10,7 +10,7 @@ use crate::{
     value::{member::Member, object::Object},
     world::{
         observed::{EtcdState, Observed},
-        roster::{MemberFacts, Roster},
+        roster::{Condition, MemberFacts, Roster},
         rules::health::complaint,
     },
 };
@@ -56,9 +56,12 @@ fn member_status(
     let leads = |member: &Member| etcd_state.and_then(EtcdState::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
     let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
-    let problem = facts
-        .describe_identity_mismatch()
-        .or_else(|| describe_problem(etcd_state, facts, listed, will_be_recreated));
+    let problem = match facts.condition() {
+        // Only its peers can tell whether a member still runs on such a node.
+        Some(Condition::OnNotReadyNode { is_deleted: false, .. }) if etcd_state.is_none() => None,
+        Some(condition) => Some(condition.to_string()),
+        None => describe_unexplained_problem(etcd_state, facts, listed, will_be_recreated),
+    };
     MemberStatus {
         name: facts.name.clone(),
         id: listed.map(|member| member.id),
@@ -87,85 +90,26 @@ fn member_status(
     }
 }
 
-/// Describes a member's problem, as a phrase that follows its name. The pod's status is preferred, because it is
-/// more specific than a failure to respond.
-fn describe_problem(
+/// Describes the problem of a member whose pod shows none, as a phrase that follows its name.
+fn describe_unexplained_problem(
     etcd_state: Option<&EtcdState>,
     facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     will_be_recreated: bool,
 ) -> Option<String> {
-    if facts.is_ready_without_client_port() {
-        return Some("is Ready, but does not answer".to_owned());
-    }
-    if facts.is_unresponsive_but_voting() {
-        let node = facts.not_ready_node().unwrap_or("its former node");
-        return Some(format!(
-            "still votes, but its status cannot be read: the kubelet of {node} is not responding"
-        ));
-    }
-    if facts.response().is_none()
-        && facts.not_ready_node_if_unresponsive().is_none()
-        && let Some(cause) = facts.describe_finalizer_or_rejection()
-    {
-        return Some(format!("is down: {cause}"));
-    }
-    let stopped = describe_stopped_pod(facts, will_be_recreated);
     let Some(etcd_state) = etcd_state else {
-        let is_unready = facts.pod.is_some_and(|pod| pod.unready_since.is_some())
-            && facts.not_ready_node_if_unresponsive().is_none();
-        return stopped
-            .or_else(|| is_unready.then(|| "is running, but does not answer and is not Ready".to_owned()));
+        return facts
+            .pod?
+            .unready_since
+            .map(|_| "is running, but does not answer and is not Ready".to_owned());
     };
-    let Some(member) = listed else {
-        return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
-    };
+    let Some(member) = listed else { return Some("is running, but is not in etcd's member list".to_owned()) };
     let complaint = complaint(etcd_state, member, &facts.name)?;
-    if let Some(reason) = facts.query_error_if_otherwise_healthy() {
-        return Some(format!("does not answer this tool, although its pod is Ready: {reason}"));
-    }
-    Some(match facts.pod {
-        None if will_be_recreated => "has no pod; the StatefulSet has not created one yet".to_owned(),
-        Some(_) if facts.response().is_none() => stopped.unwrap_or(complaint),
-        _ => complaint,
+    Some(match facts.query_error_if_otherwise_healthy() {
+        Some(reason) => format!("does not answer this tool, although its pod is Ready: {reason}"),
+        None if facts.pod.is_none() && will_be_recreated => {
+            "has no pod; the StatefulSet has not created one yet".to_owned()
+        }
+        None => complaint,
     })
-}
-
-/// Uses a pod's status to explain why it is down. Returns `None` if the pod does not exist or might be running.
-fn describe_stopped_pod(facts: &MemberFacts<'_>, will_be_recreated: bool) -> Option<String> {
-    let pod = facts.pod?;
-    if pod.terminating
-        && let Some(node) = facts.not_ready_node()
-    {
-        return Some(format!(
-            "is on {node}, which is not Ready: the pod will be recreated when the node recovers or you \
-             delete the node"
-        ));
-    }
-    if pod.terminating {
-        let again = if will_be_recreated { "; the StatefulSet will recreate it" } else { "" };
-        return Some(format!("is being deleted{again}"));
-    }
-    if let Some(reason) = pod.describe_stop_by_kubelet() {
-        return Some(format!("is not running: {reason}"));
-    }
-    match &pod.problem {
-        // etcd exited cleanly on request, and the kubelet will restart it.
-        Some(problem) if problem.reason == "Completed" => {
-            Some("has exited and is being restarted".to_owned())
-        }
-        Some(problem)
-            if pod.mounts_no_pvc && problem.shows_data_loss() && facts.has_logged_empty_volume() =>
-        {
-            Some(
-                "is not running: its data was lost when its previous pod was deleted, and the member cannot \
-             start without data"
-                    .to_owned(),
-            )
-        }
-        Some(problem) => Some(format!("is not running: {}", problem.describe())),
-        None if pod.phase == "Pending" && facts.clues().is_empty() => Some("is starting".to_owned()),
-        None if pod.phase == "Pending" => Some("has not started".to_owned()),
-        None => None,
-    }
 }

@@ -13,7 +13,7 @@ use crate::{
     plan::{Intent, Remedy},
     stack::Stack,
     value::{
-        backup_problem::{BackupProblem, describe_unadopted, full_pvc_advice},
+        backup_problem::{BackupProblem, describe_unadopted, explain_certificate_error, full_pvc_advice},
         command::Command,
         message::{Message, message},
         object::{Object, items},
@@ -179,7 +179,7 @@ impl<'a> Runs<'a> {
 fn evidence_of_pod(pod: JobPod<'_>) -> Evidence {
     // A `BackupProblem` takes the place of the container's error message, and is reported separately.
     let reason = if has_reported_problem(pod.pod) { None } else { pod.reason() };
-    let detail = reason.map(|reason| describe_reason(pod.job, &reason) + &permission_hint(pod.pod, &reason));
+    let detail = reason.map(|reason| describe_reason(pod.job, &reason) + &hint(pod.pod, &reason));
     Evidence::new(detail.unwrap_or_default(), &["pod", &pod.pod.key.name])
 }
 
@@ -191,10 +191,20 @@ fn describe_reason(job: &str, reason: &str) -> String {
     format!("Job {job}: {}", reason.trim_end_matches('.'))
 }
 
-/// Returns a further sentence if a pod may not write to the backup PVC. Some volumes, such as NFS, ignore `fsGroup`.
+/// Returns a further sentence if a pod rejects the bucket's certificate, or may not write to the backup PVC. Some
+/// volumes, such as NFS, ignore `fsGroup`.
 ///
 /// `reason` is the termination message that the pod's image stored, so only its wording shows the cause.
-fn permission_hint(pod: &Object, reason: &str) -> String {
+fn hint(pod: &Object, reason: &str) -> String {
+    let sources = items(&pod.body["spec"]["containers"]).flat_map(|container| items(&container["envFrom"]));
+    let secret = sources.filter_map(|source| source["secretRef"]["name"].as_str()).next();
+    let secret =
+        secret.map_or("the Secret that `backup.secret` names".to_owned(), |name| format!("Secret {name}"));
+    if let Some(explanation) =
+        explain_certificate_error(reason, &format!("put its CA into {secret}, as `ca.crt`"))
+    {
+        return format!(". That means that {explanation}");
+    }
     match pod.body["spec"]["securityContext"]["runAsUser"].as_i64() {
         Some(user) if reason.contains("pvc://") && reason.contains("Permission denied") => {
             format!(". The PVC's directory must be writable by user {user}")

@@ -47,7 +47,11 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let since_start = unless_starved(killed.is_some());
     let disk = slow_disk_finding(recent, since_start);
     let connection_note = slow_peer_connection_note(since_start, &status.members);
-    let urgent: Vec<String> = frequent_elections_warning(recent).into_iter().chain(memory_warning).collect();
+    let urgent: Vec<String> = lossy_member_warning(recent)
+        .or_else(|| frequent_elections_warning(recent))
+        .into_iter()
+        .chain(memory_warning)
+        .collect();
     let uncounted = if urgent.is_empty() { incomplete_log_note(recent, stack) } else { None };
     match disk {
         Some(DiskFinding { is_urgent: true, line }) => status.attention.push(line.into()),
@@ -119,6 +123,20 @@ fn slow_peer_connection_note(measured: &Measured<'_>, all: &[MemberStatus]) -> O
          over {} ms (etcd alerts at {} ms). Check the network and the CPU load on both members' nodes",
         took / 1000,
         ROUND_TRIP / 1000
+    ))
+}
+
+/// Names a member that keeps losing a leader which the others still have.
+fn lossy_member_warning(measured: &Measured<'_>) -> Option<String> {
+    let losses =
+        measured.iter().filter_map(|(member, figures)| Some((figures.recent?.leader_losses, *member)));
+    let (most, member) =
+        losses.max_by_key(|(count, _)| *count).filter(|(count, _)| *count >= MANY_ELECTIONS)?;
+    let node = member.node.as_deref().unwrap_or("its node");
+    Some(format!(
+        "{} has lost its leader {most} times in the last 15 minutes, without a new election. The likely cause is \
+         the network between {node} and the leader's node",
+        member.name
     ))
 }
 

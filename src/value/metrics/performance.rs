@@ -63,6 +63,8 @@ pub struct Latency {
 pub struct Recent {
     /// The number of leader changes.
     pub elections: u64,
+    /// How often the member lost its leader, and then found the same leader again.
+    pub leader_losses: u64,
     /// The number of WAL syncs that took more than a second.
     pub stalled_writes: u64,
     /// Whether the log was so long that only its end was read.
@@ -133,14 +135,22 @@ impl Performance {
 
 impl Recent {
     pub(crate) fn of_log(log: &str) -> Self {
-        let count = |words: &[&str]| {
-            log.lines().filter(|line| words.iter().any(|word| line.contains(word))).count() as u64
-        };
-        // The first leader that a member finds after its start is not a change.
-        let first_leaders = count(&["\"starting etcd server\""]);
+        let count = |words: &str| log.lines().filter(|line| line.contains(words)).count() as u64;
+        let found = log
+            .lines()
+            .filter(|line| line.contains(" elected leader ") || line.contains(" changed leader from "));
+        let mut terms =
+            Vec::from_iter(found.filter_map(|line| {
+                line.split_once(" at term ")?.1.split(|c: char| !c.is_ascii_digit()).next()
+            }));
+        let leaders_found = terms.len() as u64;
+        terms.dedup();
+        let terms = terms.len() as u64;
         Recent {
-            elections: count(&[" elected leader ", " changed leader from "]).saturating_sub(first_leaders),
-            stalled_writes: count(&["slow fdatasync"]),
+            // The first leader that a member finds after its start is not a change.
+            elections: terms.saturating_sub(count("\"starting etcd server\"")),
+            leader_losses: (leaders_found - terms).saturating_sub(count("\"starting etcd server\"")),
+            stalled_writes: count("slow fdatasync"),
             is_partial: false,
         }
     }
@@ -171,11 +181,21 @@ impl Latency {
 mod tests {
     use super::*;
 
+    fn elected(term: u64) -> String {
+        format!(r#"{{"msg":"raft.node: a1 elected leader a2 at term {term}"}}"#)
+    }
+
+    #[test]
+    fn finding_the_same_leader_again_is_no_election() {
+        let recent = Recent::of_log(&[7, 8, 8, 8, 8, 8].map(elected).join("\n"));
+        assert_eq!((recent.elections, recent.leader_losses), (2, 4));
+    }
+
     #[test]
     fn first_leader_after_a_start_is_not_counted_as_a_change() {
-        let elected = r#"{"msg":"raft.node: a1 elected leader a2 at term 2"}"#;
+        let [first, second] = [2, 3].map(elected);
         let started = r#"{"msg":"starting etcd server"}"#;
-        assert_eq!(Recent::of_log(&[elected, elected].join("\n")).elections, 2);
-        assert_eq!(Recent::of_log(&[started, elected, elected].join("\n")).elections, 1);
+        assert_eq!(Recent::of_log(&[first.as_str(), &second].join("\n")).elections, 2);
+        assert_eq!(Recent::of_log(&[started, &first, &second].join("\n")).elections, 1);
     }
 }

@@ -1,5 +1,6 @@
 //! Kubernetes Events about a member.
 
+use crate::value::reason::Reason;
 use std::fmt;
 
 use jiff::Timestamp;
@@ -13,7 +14,7 @@ pub struct Event {
     /// The name of the PVC, if the Event is about a PVC.
     pub pvc: Option<String>,
     /// The Event's reason, such as `FailedScheduling`.
-    pub reason: String,
+    pub reason: Reason,
     /// The Event's message.
     pub message: String,
     /// When the Event was last reported, if known.
@@ -37,11 +38,6 @@ impl Event {
         is_ready_since || existing.iter().any(was_reported_missing)
     }
 
-    /// Whether the Event says why a PVC has no volume. Such an Event is obsolete once the PVC is bound.
-    pub(crate) fn is_about_provisioning(&self) -> bool {
-        ["ProvisioningFailed", "ExternalProvisioning", "FailedBinding"].contains(&self.reason.as_str())
-    }
-
     /// Formats the time since the Event was last reported, such as `3 min ago`.
     pub(crate) fn describe_age(&self, now: Timestamp) -> Option<String> {
         let seconds = now.duration_since(self.at?).as_secs().max(0);
@@ -50,14 +46,15 @@ impl Event {
 
     /// Whether the Event has information that the pod's status lacks.
     pub(crate) fn adds_information_to(&self, pod: &Pod) -> bool {
-        let is_pod_event = |reason: &str| self.pvc.is_none() && self.reason == reason;
+        let is_pod_event = |reason: Reason| self.pvc.is_none() && self.reason == reason;
         // The pod's conditions already report a scheduling failure for as long as it lasts.
-        if is_pod_event("FailedScheduling") {
+        if is_pod_event(Reason::FailedScheduling) {
             return false;
         }
         let Some(problem) = &pod.problem else { return true };
-        if problem.is_of_image() && is_pod_event("Failed")
-            || problem.exit_code.is_some() && (is_pod_event("BackOff") || is_pod_event("Unhealthy"))
+        if problem.is_of_image() && is_pod_event(Reason::Failed)
+            || problem.exit_code.is_some()
+                && (is_pod_event(Reason::BackOff) || is_pod_event(Reason::Unhealthy))
         {
             return false;
         }

@@ -1,5 +1,6 @@
 //! How the etcd container of a member's pod last exited. Kubernetes keeps no details of earlier exits.
 
+use crate::value::reason::Reason;
 use jiff::Timestamp;
 
 /// The exit codes after SIGTERM and SIGKILL. As PID 1 of its container, etcd exits with 0 after SIGTERM.
@@ -21,7 +22,7 @@ pub struct LastExit {
     /// When the next process was started. `None` if none is running.
     pub restarted_at: Option<Timestamp>,
     /// The reason that Kubernetes gives, such as `Error` or `OOMKilled`.
-    pub reason: String,
+    pub reason: Reason,
     /// The process's exit code, or [`LastExit::NO_RECORD`].
     pub code: i64,
     /// Set if the pod's Events show that the kubelet stopped the container, at this exit or shortly before. `None`
@@ -67,13 +68,13 @@ impl LastExit {
 
     /// Whether the container exceeded its memory limit.
     pub(crate) fn is_out_of_memory_kill(&self) -> bool {
-        self.reason == "OOMKilled"
+        self.reason == Reason::OOMKilled
     }
 
     /// Whether the container runtime lost track of the process, as it does when the node reboots.
     pub(crate) fn suggests_reboot(&self) -> bool {
         self.code == UNKNOWN_EXIT_CODE
-            || ["Unknown", "ContainerStatusUnknown"].contains(&self.reason.as_str())
+            || matches!(self.reason, Reason::Unknown | Reason::ContainerStatusUnknown)
     }
 
     /// Whether the exit code is that of a panic.

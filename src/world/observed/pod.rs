@@ -1,5 +1,6 @@
 //! The members' pods, and the templates that they were created from.
 
+use crate::value::reason::Phase;
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
@@ -34,8 +35,8 @@ pub struct Pod {
     pub ip: Option<std::net::IpAddr>,
     /// The node that the pod was scheduled on.
     pub node: Option<String>,
-    /// `Pending`, `Running`, `Succeeded`, `Failed` or `Unknown`.
-    pub phase: String,
+    /// The pod's phase.
+    pub phase: Phase,
     /// Whether the pod passes its readiness probe.
     pub ready: bool,
     /// Since when the pod has not been Ready, if known. Not serialized.
@@ -114,7 +115,7 @@ impl Pod {
 
     /// Whether etcd is running and the pod is not being deleted.
     pub(crate) fn is_running(&self) -> bool {
-        self.phase == "Running" && self.problem.is_none() && !self.terminating
+        self.phase == Phase::Running && self.problem.is_none() && !self.terminating
     }
 
     /// If etcd is down because a probe failed, and has logged no fault of its own, describes that.

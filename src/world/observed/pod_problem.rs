@@ -1,5 +1,6 @@
 //! Summarizes what Kubernetes reports about a pod that is not running.
 
+use crate::value::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::value::crash_log::{self, OsError};
@@ -14,7 +15,7 @@ const OFFICIAL_REPOSITORIES: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-d
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PodProblem {
     /// The reason that Kubernetes reports, such as `CrashLoopBackOff`.
-    pub reason: String,
+    pub reason: Reason,
     /// The message from Kubernetes or from the process.
     pub message: String,
     /// The tail of the process's output, if it has exited.
@@ -27,7 +28,7 @@ pub struct PodProblem {
 impl PodProblem {
     /// Whether the process exceeded its memory limit. The process cannot log such a kill itself.
     pub(crate) fn is_out_of_memory_kill(&self) -> bool {
-        self.reason == "OOMKilled" || self.message.contains("OOM-killed")
+        self.reason == Reason::OOMKilled || self.message.contains("OOM-killed")
     }
 
     /// Whether the crash log shows that the member's data is lost.
@@ -40,13 +41,14 @@ impl PodProblem {
 
     /// Whether the process has exited without logging a fault that we recognize, and is only waiting to be restarted.
     pub(crate) fn is_unexplained_exit(&self) -> bool {
-        ["Completed", "Error", "CrashLoopBackOff"].contains(&self.reason.as_str())
+        self.reason.is_exit()
+            && self.reason != Reason::OOMKilled
             && self.log_tail.as_deref().and_then(crash_log::explain_fault).is_none()
     }
 
     /// Whether the image cannot be pulled.
     pub fn is_of_image(&self) -> bool {
-        matches!(self.reason.as_str(), "ErrImagePull" | "ImagePullBackOff")
+        self.reason.is_of_image()
     }
 
     /// Whether no node can reach the pod's volume.
@@ -110,7 +112,9 @@ impl PodProblem {
             (Some(code), Some(cause)) => format!("exit code {code}: {cause}"),
             (None, Some(cause)) => format!("{}: {cause}", self.reason),
             (Some(code), None) => format!("{}, exit code {code}", self.reason),
-            (None, None) if self.is_of_image() => self.describe_pull_failure(),
+            (None, None) if matches!(self.reason, Reason::ErrImagePull | Reason::ImagePullBackOff) => {
+                self.describe_pull_failure()
+            }
             (None, None) => format!("{}: {}", self.reason, self.essence()),
         }
     }
@@ -118,7 +122,7 @@ impl PodProblem {
     /// Whether the container keeps exiting with 0. Kubernetes then keeps no log excerpt, so only the log of the
     /// previous container shows the cause.
     pub(crate) fn is_unexplained_crash_loop(&self) -> bool {
-        self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.log_tail.is_none()
+        self.reason == Reason::CrashLoopBackOff && self.exit_code == Some(0) && self.log_tail.is_none()
     }
 
     /// The message without repetition and filler.
@@ -130,7 +134,7 @@ impl PodProblem {
         }
         // The scheduler's first sentence gives the cause. The rest is about preemption.
         match message.split_once(". ") {
-            Some((cause, _)) if self.reason == "Unschedulable" => cause,
+            Some((cause, _)) if self.reason == Reason::Unschedulable => cause,
             _ => message,
         }
     }
@@ -152,7 +156,7 @@ mod tests {
     use super::*;
 
     fn pod_problem(reason: &str, message: &str) -> PodProblem {
-        PodProblem { reason: reason.to_owned(), message: message.to_owned(), log_tail: None, exit_code: None }
+        PodProblem { reason: reason.into(), message: message.to_owned(), log_tail: None, exit_code: None }
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The members' PVCs and their StorageClasses.
 
+use crate::value::reason::Phase;
 use serde::{Deserialize, Serialize};
 
 use super::{ExpansionCause, ExpansionFailure, Pod};
@@ -21,7 +22,7 @@ pub struct Pvc {
     /// The `resourceVersion`, for conditional writes.
     pub version: String,
     /// `Pending`, `Bound` or `Lost`.
-    pub phase: String,
+    pub phase: Phase,
     /// The ID of the cluster whose data the PVC holds, from an annotation.
     pub cluster_id: Option<Id>,
     /// The data directory of the cluster `cluster_id`, from an annotation. Not set for the default directory.
@@ -73,7 +74,7 @@ impl Pvc {
 
     /// Whether the PVC with this UID is among `pvcs`, and its volume has not been deleted.
     pub(crate) fn is_listed_with_volume(pvcs: &[Pvc], uid: &str) -> bool {
-        pvcs.iter().any(|pvc| pvc.uid == uid && pvc.phase != "Lost")
+        pvcs.iter().any(|pvc| pvc.uid == uid && pvc.phase != Phase::Lost)
     }
 
     /// Builds a stand-in `Pvc` for a pod that stores its data without a PVC. Deleting such a pod loses the data, just
@@ -82,7 +83,7 @@ impl Pvc {
         Pvc {
             name: pod.name.clone(),
             uid: pod.uid.clone(),
-            phase: "Bound".to_owned(),
+            phase: Phase::Bound,
             terminating: pod.terminating,
             ..Pvc::default()
         }
@@ -90,7 +91,7 @@ impl Pvc {
 
     /// Whether the PVC has never had a volume. Kubernetes never unbinds a PVC.
     pub(crate) fn is_unbound(&self) -> bool {
-        self.phase == "Pending" && self.volume.is_none()
+        self.phase == Phase::Pending && self.volume.is_none()
     }
 
     /// Whether the PVC has a volume that is smaller than its request.

@@ -29,6 +29,8 @@ pub struct Snapshots {
     pub places: Vec<String>,
     /// The error message, if a location could not be listed.
     pub unread: Option<Message>,
+    /// Whether the server says that the bucket does not exist. That also counts as unread.
+    pub is_bucket_missing: bool,
     /// How hard the search was. `None` if there was no search, so an empty `found` proves nothing.
     pub effort: Option<Effort>,
     /// Where the snapshots' data came from.
@@ -65,7 +67,11 @@ pub struct FailedTest {
 
 impl Snapshots {
     /// Merges in the results from another location.
-    pub(crate) fn add(&mut self, Snapshots { found, places, unread, effort, ancestry }: Snapshots) {
+    pub(crate) fn add(
+        &mut self,
+        Snapshots { found, places, unread, is_bucket_missing, effort, ancestry }: Snapshots,
+    ) {
+        self.is_bucket_missing |= is_bucket_missing;
         self.effort = self.effort.max(effort);
         self.found.extend(found);
         self.places.extend(places);

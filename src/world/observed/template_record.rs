@@ -44,6 +44,13 @@ pub struct Trial {
     pub helm: Option<HelmRevision>,
 }
 
+impl Trial {
+    /// Whether the stack file with this hash is the one from before the change.
+    pub(crate) fn is_reverted_by(&self, stack_hash: &str) -> bool {
+        self.previous_stack.as_deref() == Some(stack_hash)
+    }
+}
+
 /// One revision of a Helm release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

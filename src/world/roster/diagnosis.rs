@@ -20,6 +20,7 @@ use super::MemberFacts;
 use crate::{
     desired::{Names, bootstrap_data_dir},
     value::crash_log::{self, Loss, OsError},
+    value::reason::Phase,
     world::{
         observed::{Clue, EtcdState, Evidence, IdentityMismatch, Live, Lookup, PodProblem},
         rules::{
@@ -242,11 +243,11 @@ impl MemberFacts<'_> {
             && !self.is_unresponsive_but_voting()
             && self.identity_mismatch().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
-        if self.diagnosis.is_new_pod && pod.phase == "Running" {
+        if self.diagnosis.is_new_pod && pod.phase == Phase::Running {
             Some(DataLossProof::NewPod)
         } else if self.pod_problem().is_some_and(PodProblem::shows_data_loss) {
             self.describe_logged_data_loss().map(DataLossProof::Exit)
-        } else if pod.phase == "Pending" && pod.node.is_none() {
+        } else if pod.phase == Phase::Pending && pod.node.is_none() {
             self.diagnosis.volume_without_node.map(DataLossProof::NodeDeleted)
         } else {
             None
@@ -295,7 +296,8 @@ impl MemberFacts<'_> {
     /// Whether the member's PVC is bound and may hold this cluster's data, because it is recorded in the journal or
     /// annotated with the cluster ID. Only reading the volume can confirm that.
     pub(crate) fn may_hold_data(&self) -> bool {
-        let Some(pvc) = self.pvc.filter(|pvc| pvc.phase == "Bound" && !self.has_other_cluster_data()) else {
+        let Some(pvc) = self.pvc.filter(|pvc| pvc.phase == Phase::Bound && !self.has_other_cluster_data())
+        else {
             return false;
         };
         self.diagnosis.is_annotated || self.record.is_some_and(|record| record.pvc_uid == pvc.uid)
@@ -350,7 +352,7 @@ impl MemberFacts<'_> {
 
     /// Whether the PVC's volume was deleted, which leaves the PVC unusable.
     pub(crate) fn volume_is_gone(&self) -> bool {
-        self.pvc.is_some_and(|pvc| pvc.phase == "Lost")
+        self.pvc.is_some_and(|pvc| pvc.phase == Phase::Lost)
     }
 }
 
@@ -461,30 +463,14 @@ impl MemberFacts<'_> {
         Hold::blocking_deletion(pod, pvc).next()
     }
 
-    /// Describes a finalizer that blocks the deletion of the member's pod or PVC. If there is no such finalizer,
-    /// describes why the API server rejects the member's pod.
-    pub(crate) fn describe_finalizer_or_rejection(&self) -> Option<String> {
-        let hold = Hold::blocking_deletion(self.pod, self.pvc).next().map(|hold| hold.to_string());
-        hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
-    }
-
-    /// Describes a cause of failure that the pod's status does not show. In order of preference: a finalizer or a
-    /// rejected pod, a broken peer connection, or a cause found in Events and logs.
-    pub(crate) fn describe_cause_beyond_pod_status(&self) -> Option<String> {
-        let peer_failure = || self.diagnosis.peer_failure.as_ref().map(PeerFailure::to_string);
-        self.describe_finalizer_or_rejection()
-            .or_else(peer_failure)
-            .or_else(|| self.cause_from_evidence().map(Cause::describe))
-    }
-
-    /// Describes why the member is down, if known. In order of preference: a finalizer or a rejected pod, the pod's
-    /// status, or a cause found in Events and logs.
+    /// Describes why the member is unhealthy, if known. In order of preference: its condition, a broken peer connection,
+    /// or a cause found in Events and logs.
     pub(crate) fn describe_why_down(&self) -> Option<String> {
-        let shown = || self.cause_from_evidence().map(Cause::describe);
-        self.describe_finalizer_or_rejection()
-            .or_else(|| self.pod?.describe_stop_by_kubelet())
-            .or_else(|| Some(self.pod_problem()?.describe()))
-            .or_else(shown)
+        let condition = self.condition().filter(|condition| !condition.is_only_symptom());
+        condition
+            .map(|condition| condition.describe())
+            .or_else(|| self.diagnosis.peer_failure.as_ref().map(PeerFailure::to_string))
+            .or_else(|| self.cause_from_evidence().map(Cause::describe))
     }
 }
 
@@ -519,16 +505,11 @@ impl MemberFacts<'_> {
     /// description.
     ///
     /// If Events and logs were read but nothing explains the failure, returns `fallback`. That text is omitted if the
-    /// member responds (it may just be waiting for its peers), its pod is being deleted, or its node is NotReady.
+    /// member responds, because it may just be waiting for its peers.
     pub(super) fn cause_to_display_or(&self, fallback: &str) -> Option<String> {
         let is_unexplained =
-            self.describe_cause_beyond_pod_status().or_else(|| self.describe_why_down()).is_none()
-                && self.response().is_none()
-                && self.pod.is_none_or(|pod| !pod.terminating)
-                && self.not_ready_node_if_unresponsive().is_none();
-        let unknown = || {
-            if is_unexplained && self.evidence().is_some() { Some(fallback.to_owned()) } else { None }
-        };
+            self.evidence().is_some() && self.response().is_none() && self.describe_why_down().is_none();
+        let unknown = || is_unexplained.then(|| fallback.to_owned());
         let is_already_shown =
             |cause: &Cause| self.pod_problem().is_some_and(|problem| cause.is_shown_by(problem));
         self.certain_cause().filter(|cause| !is_already_shown(cause)).map(Cause::to_string).or_else(unknown)

@@ -12,12 +12,13 @@ use std::{fmt, net::SocketAddr};
 use jiff::SignedDuration;
 
 use crate::{
+    value::reason::{Phase, Reason},
     value::{
         crash_log::{self, OsError},
         member_log::Line,
         path_stage::PathStage,
     },
-    world::observed::{Evidence, Pod, PodProblem},
+    world::observed::{Event, Evidence, Pod, PodProblem},
 };
 
 /// The age at which a logged network error counts as resolved. A running member logs an ongoing error every five
@@ -32,6 +33,8 @@ pub(crate) const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_sec
 pub enum Cause {
     /// The directory or device behind the member's volume is missing from its node.
     VolumeMissing,
+    /// The member's disk is still attached to the node of its previous pod.
+    AttachedElsewhere,
     /// No provisioner has responded to the member's PVC. Holds the name of the provisioner, if the Event has it.
     NoProvisioner(Option<String>),
     /// The provisioner has reported an error for the member's PVC.
@@ -62,6 +65,10 @@ impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Cause::VolumeMissing => "its volume's directory or device does not exist on its node",
+            Cause::AttachedElsewhere => {
+                "its disk is still attached to another node. Kubernetes detaches it within a minute after a drain, \
+                 and after six minutes if that node is lost"
+            }
             Cause::NoProvisioner(Some(name)) => {
                 return write!(f, "the provisioner `{name}` has not created a volume for its PVC");
             }
@@ -136,6 +143,9 @@ impl Cause {
     pub fn suggest_fix(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
+            Cause::AttachedElsewhere => format!(
+                "wait for the disk of {name} to move, which keeps its data (see docs/runbooks.md#a-member-waits-for-its-disk)"
+            ),
             Cause::NoProvisioner(provisioner) => format!(
                 "install or start {}, or set `storage.class` to a class that works",
                 provisioner.as_deref().map_or("the StorageClass's provisioner".to_owned(), |name| {
@@ -196,11 +206,12 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
     // Search the whole log, because the pod's termination message is often too short to include the fault.
     let logged_fault = || own_log().find_map(persistent_fault);
     if !running().any(|pod_name| pod_name == name) {
-        let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
+        let mut mounts = evidence.events.iter().filter(|event| event.reason == Reason::FailedMount);
         let is_missing =
             mounts.any(|event| event.message.contains(" path ") && event.message.ends_with("does not exist"));
         return is_missing
             .then_some(Cause::VolumeMissing)
+            .or_else(|| attachment_cause(name, evidence, pods))
             .or_else(|| provisioning_cause(name, evidence, pods))
             .or_else(logged_fault)
             .or_else(|| join_failure_cause(name, evidence, pods));
@@ -233,17 +244,26 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
         .or_else(|| when(current().any(|line| line.text.starts_with("slow fdatasync")), Cause::SlowDisk))
 }
 
+/// The Event stays after the disk has moved, so it only counts while the pod waits and has no newer error.
+fn attachment_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
+    pods.iter().find(|pod| pod.name == name && pod.phase == Phase::Pending && pod.problem.is_none())?;
+    let is_timeout = |event: &&Event| event.message.contains("timed out waiting");
+    let newest = evidence.events.iter().find(|event| event.pvc.is_none() && !is_timeout(event))?;
+    (newest.reason == Reason::FailedAttachVolume && newest.message.contains("Multi-Attach"))
+        .then_some(Cause::AttachedElsewhere)
+}
+
 /// Returns why the member's PVC has no volume. Every new PVC waits for its provisioner, so waiting only counts once the
 /// pod is no longer new.
 fn provisioning_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
-    let pod = pods.iter().find(|pod| pod.name == name && pod.phase == "Pending")?;
+    let pod = pods.iter().find(|pod| pod.name == name && pod.phase == Phase::Pending)?;
     let pvc_event =
-        |reason: &str| evidence.events.iter().find(|event| event.pvc.is_some() && event.reason == reason);
-    if pvc_event("ProvisioningFailed").is_some() {
+        |reason: Reason| evidence.events.iter().find(|event| event.pvc.is_some() && event.reason == reason);
+    if pvc_event(Reason::ProvisioningFailed).is_some() {
         return Some(Cause::ProvisioningFailed);
     }
     // Depending on its version, Kubernetes puts the provisioner's name in single or double quotes.
-    let provisioner = pvc_event("ExternalProvisioning")?.message.split(['\'', '"']).nth(1);
+    let provisioner = pvc_event(Reason::ExternalProvisioning)?.message.split(['\'', '"']).nth(1);
     let has_waited = evidence.read_at?.duration_since(pod.created?) >= NEW_POD_GRACE_PERIOD;
     has_waited.then(|| Cause::NoProvisioner(provisioner.map(str::to_owned)))
 }
@@ -343,10 +363,10 @@ mod tests {
     use jiff::Timestamp;
 
     use super::*;
-    use crate::{value::member_log::lines, world::observed::Event};
+    use crate::value::member_log::lines;
 
     fn pod(phase: &str) -> Pod {
-        Pod { name: "a-0".to_owned(), phase: phase.to_owned(), ip: "10.0.0.7".parse().ok(), ..Pod::default() }
+        Pod { name: "a-0".to_owned(), phase: phase.into(), ip: "10.0.0.7".parse().ok(), ..Pod::default() }
     }
 
     #[test]
@@ -366,10 +386,23 @@ mod tests {
             [("ProvisioningFailed", Some(Cause::ProvisioningFailed)), ("WaitForFirstConsumer", None)]
         {
             let pvc = Some("data-a-0".to_owned());
-            let event = Event { pvc, reason: reason.to_owned(), message: String::new(), at: None };
+            let event = Event { pvc, reason: reason.into(), message: String::new(), at: None };
             let evidence = Evidence { events: vec![event], ..Evidence::default() };
             assert_eq!(find_in_evidence("a-0", &evidence, &[&pod("Pending")], ""), cause);
         }
+    }
+
+    #[test]
+    fn disk_is_only_said_to_be_attached_elsewhere_until_there_is_a_newer_error() {
+        let event =
+            |reason, message: &str| Event { pvc: None, reason, message: message.to_owned(), at: None };
+        let attached = event(Reason::FailedAttachVolume, "Multi-Attach error for volume \"pvc-1\"");
+        let newer = event(Reason::FailedMount, "secret \"nope\" not found");
+        let cause = |events| {
+            find_in_evidence("a-0", &Evidence { events, ..Evidence::default() }, &[&pod("Pending")], "")
+        };
+        assert_eq!(cause(vec![attached.clone()]), Some(Cause::AttachedElsewhere));
+        assert_eq!(cause(vec![newer, attached]), None);
     }
 
     #[test]

@@ -51,6 +51,16 @@ pub fn is_client_blocked(policies: &[&Value], port: u16, client: Client<'_>) -> 
     !policies.is_empty() && !policies.iter().any(may_admit)
 }
 
+/// Whether no rule of these egress policies allows DNS queries. Pass only policies that select the pod.
+pub fn is_dns_blocked(policies: &[&Value]) -> bool {
+    let is_dns = |allowed: &Value| {
+        allowed["protocol"] == "UDP"
+            && matches_port(&json!({ "port": allowed["port"], "endPort": allowed["endPort"] }), 53, "dns")
+    };
+    let mut rules = policies.iter().flat_map(|policy| items(&policy["spec"]["egress"]));
+    !policies.is_empty() && !rules.any(|rule| is_empty_or_any_matches(&rule["ports"], is_dns))
+}
+
 /// Whether a policy leaves a port of the pods that it selects open to every source.
 pub fn admits_everyone(policy: &Value, port: u16, port_name: &str) -> bool {
     let is_open = |rule: &Value| {
@@ -122,6 +132,14 @@ pub fn may_select_namespace(selector: &Value, name: &str, labels: Option<&Value>
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn dns_is_blocked_unless_a_rule_allows_udp_to_its_port() {
+        let blocks = |ports: Value| is_dns_blocked(&[&json!({ "spec": { "egress": [{ "ports": ports }] } })]);
+        assert!(blocks(json!([{ "port": 2379 }, { "port": 53, "protocol": "TCP" }])));
+        assert!(!blocks(json!([{ "port": 53, "protocol": "UDP" }])));
+        assert!(!blocks(json!([])) && !is_dns_blocked(&[]));
+    }
 
     #[test]
     fn client_is_blocked_only_if_no_ingress_rule_could_allow_it() {

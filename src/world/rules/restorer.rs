@@ -16,6 +16,7 @@
 //! example, if `fetch` exits with the code `DAMAGED`, the progress is `Failed`. With code 1 it is `NeedsHelp`, and
 //! if the node evicted the pod, it is `Evicted`.
 
+use crate::value::reason::Reason;
 use serde_json::Value;
 
 use crate::value::{
@@ -98,7 +99,7 @@ pub fn progress(pod: &Object) -> Progress {
         |name: &str| named(name).is_some_and(|container| container.pointer("/state/running").is_some());
     let has_started = |name: &str| named(name).is_some_and(|container| container["started"] == true);
     let has_ended = |name: &str| named(name).and_then(exit_code).is_some();
-    let crashes = |container: &&Value| container["state"]["waiting"]["reason"] == "CrashLoopBackOff";
+    let crashes = |container: &&Value| Reason::of(&container["state"]["waiting"]) == Reason::CrashLoopBackOff;
     let why =
         |container: &Value| summarize_error(trimmed_text(&container["lastState"]["terminated"]["message"]));
     if let Some(receiver) = named("receive").filter(crashes) {
@@ -203,7 +204,9 @@ fn describe_eviction(pod: &Object) -> Option<String> {
     match (trimmed_text(&status["reason"]), find_pod_condition(pod, "DisruptionTarget", "True")) {
         ("", None) => pod.body.pointer("/metadata/deletionTimestamp").map(|_| "was deleted".to_owned()),
         ("", Some(disruption)) => Some(format!("was evicted: {}", trimmed_text(&disruption["message"]))),
-        ("Evicted", _) => Some(format!("was evicted: {}", trimmed_text(&status["message"]))),
+        _ if Reason::of(status) == Reason::Evicted => {
+            Some(format!("was evicted: {}", trimmed_text(&status["message"])))
+        }
         (reason, _) => {
             Some(format!("was terminated by its node ({reason}): {}", trimmed_text(&status["message"])))
         }
@@ -257,7 +260,7 @@ fn container_start_error(container: &Value) -> Option<String> {
 /// Classifies a failed container. A full disk is reported as `Evicted`, because the snapshot may be fine.
 /// Everything else is `Failed`.
 fn classify_failure(container: &Value) -> Progress {
-    if container["state"]["terminated"]["reason"] == "OOMKilled" {
+    if Reason::of(&container["state"]["terminated"]) == Reason::OOMKilled {
         return Progress::Failed("its pod was OOM-killed: raise `resources.limits.memory`".to_owned());
     }
     let message = termination_message(container).unwrap_or_default();

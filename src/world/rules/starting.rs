@@ -2,8 +2,10 @@
 //!
 //! A pod only counts as failing while Kubernetes reports an error for it. A pod that is pulling its image, waiting for
 //! its disk, loading its database or catching up has no error, however long it takes. Some errors show only in
-//! Events, so if those cannot be read, a pod that has not started by the step's timeout counts as failing.
+//! Events, so if those cannot be read, a pod that has not started by the step's timeout counts as failing. So does a
+//! running member that has not answered by that timeout, while all others do.
 
+use crate::value::reason::{Phase, Reason};
 use std::{collections::BTreeSet, time::Duration};
 
 use jiff::Timestamp;
@@ -48,11 +50,13 @@ impl StartFailure {
             let is_missing = has_never_started(pod) && events.iter().any(reports_missing_volume_source);
             return is_missing.then_some(StartFailure::MissingObject);
         };
-        match problem.reason.as_str() {
-            "Unschedulable" if reports_missing_pvc(&problem.message) => Some(StartFailure::MissingObject),
-            "Unschedulable" => Some(StartFailure::Unschedulable),
+        match problem.reason {
+            Reason::Unschedulable if reports_missing_pvc(&problem.message) => {
+                Some(StartFailure::MissingObject)
+            }
+            Reason::Unschedulable => Some(StartFailure::Unschedulable),
             // A controller holds the pod back on purpose, or the scheduler is about to try again.
-            "SchedulingGated" | "SchedulerError" => None,
+            Reason::SchedulingGated | Reason::SchedulerError => None,
             _ if problem.shows_data_loss() => None,
             _ if problem.exit_code.is_some() => Some(StartFailure::Crashes),
             // The states of a normal start are never a `PodProblem`, so any other reason is an error.
@@ -65,8 +69,8 @@ impl StartFailure {
 fn reports_missing_volume_source(event: &Event) -> bool {
     let message = &event.message;
     let names_source = message.contains("secret \"") || message.contains("configmap \"");
-    let is_missing = names_source && message.ends_with("not found");
-    event.reason == "FailedMount" && (is_missing || message.contains("references non-existent"))
+    let is_missing = names_source && message.contains("\" not found");
+    event.reason == Reason::FailedMount && (is_missing || message.contains("references non-existent"))
 }
 
 fn reports_missing_pvc(message: &str) -> bool {
@@ -92,7 +96,7 @@ impl Start {
         let is_current = |event: &&Event| event.at.is_none_or(|at| is_within(at, EVENT_LIFETIME));
         let events = Vec::from_iter(events.iter().filter(is_current).cloned());
         let Some(pod) = pod else {
-            let is_refused = events.iter().any(|event| event.reason == "FailedCreate");
+            let is_refused = events.iter().any(|event| event.reason == Reason::FailedCreate);
             return if is_refused { Start::Failing(StartFailure::Refused) } else { Start::Steady };
         };
         let restarted_at = pod.last_exit.as_ref().and_then(|exit| exit.restarted_at).or(pod.exited_at);
@@ -111,7 +115,7 @@ impl Start {
 
 /// Whether etcd is known not to have run in this pod.
 pub(crate) fn has_never_started(pod: &Pod) -> bool {
-    pod.phase == "Pending" && pod.restarts == 0 && pod.last_exit.is_none()
+    pod.phase == Phase::Pending && pod.restarts == 0 && pod.last_exit.is_none()
 }
 
 /// The terms on which a run rolls back its pod template.
@@ -160,11 +164,11 @@ mod tests {
     const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
     fn pending() -> Pod {
-        Pod { phase: "Pending".to_owned(), ..Pod::default() }
+        Pod { phase: "Pending".into(), ..Pod::default() }
     }
 
     fn pod_problem(reason: &str, message: &str, exit_code: Option<i64>) -> Option<PodProblem> {
-        Some(PodProblem { reason: reason.to_owned(), message: message.to_owned(), log_tail: None, exit_code })
+        Some(PodProblem { reason: reason.into(), message: message.to_owned(), log_tail: None, exit_code })
     }
 
     fn seconds_ago(seconds: i64) -> Option<Timestamp> {
@@ -174,13 +178,14 @@ mod tests {
     #[test]
     fn missing_volume_source_is_a_failure_but_a_slow_disk_is_not() {
         let judge = |reason: &str, message: &str, age: i64| {
-            let reason = reason.to_owned();
+            let reason = reason.into();
             let event = Event { pvc: None, reason, message: message.to_owned(), at: seconds_ago(age) };
             Start::of(Some(&pending()), &[event], NOW)
         };
         for message in [
             "MountVolume.SetUp failed for volume \"x\" : secret \"nope\" not found",
             "MountVolume.SetUp failed for volume \"x\" : configmap \"nope\" not found",
+            "MountVolume.SetUp failed for volume \"x\" : [secret \"a\" not found, configmap \"b\" not found]",
             "MountVolume.SetUp failed for volume \"x\" : references non-existent secret key: nope",
         ] {
             assert_eq!(judge("FailedMount", message, 100), Start::Failing(StartFailure::MissingObject));
@@ -227,7 +232,7 @@ mod tests {
 
     #[test]
     fn ready_pod_is_unsteady_for_a_minute_after_a_crash() {
-        let running = Pod { phase: "Running".to_owned(), ready: true, ..Pod::default() };
+        let running = Pod { phase: "Running".into(), ready: true, ..Pod::default() };
         let judge = |pod: Pod| Start::of(Some(&pod), &[], NOW);
         assert_eq!(judge(running.clone()), Start::Steady);
         assert_eq!(

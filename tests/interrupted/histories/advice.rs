@@ -254,6 +254,14 @@ impl Person {
         let mut words = command.split_whitespace().map(|word| word.trim_matches('\''));
         let end = match words.next()? {
             "apply" => None,
+            // The adviser shows a blocked repair this way, and the person then tries to unblock it.
+            "plan"
+                if command.contains("--replace")
+                    || command.contains("--recover")
+                    || command.contains("--restore /") =>
+            {
+                None
+            }
             "destroy" => Some(Ending::Destroy),
             "release" => Some(Ending::Release),
             _ => return None,

@@ -413,3 +413,38 @@ fn promise_does_not_cover_a_scale_down() {
     let rollback = user.plan().plan.rollback.expect("the plan restarts members");
     assert_ne!(rollback, Rollback::Always);
 }
+
+const REFUSES_CLIENTS: &str = "[etcd.extra_args]\nclient-crl-file = '/nope'\n";
+
+#[test]
+fn ready_member_that_refuses_every_client_is_rolled_back() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.world.let_lead(0);
+    user.step_timeout = 40;
+    user.edit(OLD_VERSION, REFUSES_CLIENTS);
+    user.apply();
+    assert_eq!(user.deleted_pods(), ["orders-2", "orders-2"]);
+    assert_eq!(user.status().healthy, Some(true));
+}
+
+#[test]
+fn reverted_file_repairs_a_cluster_in_which_no_member_answers() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.step_timeout = 40;
+    user.edit(OLD_VERSION, REFUSES_CLIENTS);
+    let stop = StopSignal::default();
+    stop.ask();
+    user.apply_with(&stop);
+    // A resumed run is not rolled back.
+    user.apply();
+    for ordinal in 0..3 {
+        user.world.delete_pod(ordinal);
+        user.world.let_time_pass(60);
+    }
+    assert!(!user.plan().plan.is_applicable());
+
+    user.edit(OLD_VERSION, "");
+    user.world.state.borrow_mut().rules.downtime = true;
+    assert_eq!(user.apply().map(|report| report.outcome), Some(Outcome::Completed), "{:?}", user.status());
+    assert_eq!(user.status().healthy, Some(true));
+}

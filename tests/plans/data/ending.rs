@@ -264,9 +264,10 @@ fn destroy_does_not_restart_members_for_a_snapshot_if_a_pvc_was_recreated() {
     };
     let blocked = plan(DELETES_DATA).into_draft().blocked;
     assert!(
-        blocked
-            .iter()
-            .any(|stop| stop.help.as_ref().is_some_and(|help| help.text().contains("--replace orders-1")))
+        blocked.iter().any(|stop| stop
+            .help
+            .as_ref()
+            .is_some_and(|help| help.text().contains("first repair that member")))
     );
     assert!(plan("").is_applicable() && titles(&plan("")).iter().all(|title| !title.contains("restart")));
 }

@@ -152,7 +152,7 @@ fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
     replace(&mut world, 1);
     let plan = world.unblocked_plan();
     assert!(plan.steps.iter().any(|step| step.title.contains("bring orders-0, orders-2 back")));
-    warns_of(&plan, "--replace orders-1");
+    warns_of(&plan, "orders-1 cannot restart with its data");
 
     replace(&mut world, 2);
     let reason = "the data from before the last restore is incomplete: the volume of orders-1, orders-2 was lost or replaced";

@@ -24,7 +24,10 @@ fn wiped_volume_blocks_the_plan_and_suggests_replace() {
         "orders-1 is lost: its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
     );
     let help = world.plan().blocked[0].help_message().text();
-    assert!(help.starts_with("`etcdctl-stack apply FILE --replace orders-1`"), "{help}");
+    assert!(
+        help.contains("`etcdctl-stack apply FILE --replace orders-1 --allow-data-loss data-orders-1`"),
+        "{help}"
+    );
     world.intent.replace.insert("orders-1".into());
     let plan = world.applicable_plan();
     // Two of three serve: no other can be lost until the new one votes.
@@ -53,7 +56,7 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     etcd_state.statuses.remove("orders-2");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
-    warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
+    warns_of(&plan, "orders-1 cannot restart with its data");
 }
 
 #[test]
@@ -106,8 +109,7 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
     let plan = world.plan();
     assert_eq!(titles(&plan), ["restart orders-0, which currently serves no requests"]);
     assert!(
-        !plan.complete
-            && plan.warning_texts().concat().contains("`etcdctl-stack apply FILE --replace orders-1`")
+        !plan.complete && plan.warning_texts().concat().contains("orders-1 cannot restart with its data")
     );
 }
 

@@ -88,7 +88,8 @@ fn a_cluster_hibernates_and_wakes() {
     world.pvcs().retain(|pvc| pvc.name != "data-orders-1");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 0 -> 3: bring orders-0, orders-2 back with their data"]);
-    let lost = "orders-1 cannot restart with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from their data";
+    let lost =
+        "orders-1 cannot restart with its data, so it has to be replaced once the other members are running";
     assert!(plan.warning_texts().iter().any(|warning| warning == lost), "{:?}", plan.warnings);
     world.pvcs().retain(|pvc| pvc.name != "data-orders-0");
     assert!(format!("{:?}", world.plan().blocked).contains("keep the PVC of orders-2"));

@@ -33,7 +33,12 @@ fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
     }
     let problem = |reason: &str, message: &str, log_tail: Option<&str>| {
         let [reason, message] = [reason, message].map(str::to_owned);
-        Some(PodProblem { reason, message, log_tail: log_tail.map(str::to_owned), exit_code: None })
+        Some(PodProblem {
+            reason: reason.as_str().into(),
+            message,
+            log_tail: log_tail.map(str::to_owned),
+            exit_code: None,
+        })
     };
     world.pods()[1].problem = problem("CrashLoopBackOff", "back-off 10s", Some("starting\nno space left"));
     world.pods()[2].problem = problem("Unschedulable", "0/3 nodes", None);
@@ -209,9 +214,7 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
         let mut world = World::bootstrapped();
         change(&mut world);
         let plan = world.plan();
-        let warning = format!(
-            "orders-2 {words}; if its volume is lost, `etcdctl-stack apply FILE --replace orders-2` rebuilds it from the other members"
-        );
+        let warning = format!("orders-2 {words}");
         assert!(plan.is_empty(), "{words}");
         assert_eq!(plan.warning_texts(), [warning]);
     }

@@ -356,7 +356,7 @@ fn status_suggests_the_take_flag_for_a_foreign_init_container_that_blocks_a_pod(
 
     let rejected = DryRun::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
     world.dry_runs.insert(key, rejected);
-    says(&world, State::Healthy, &["would help, but is blocked", "revert that change with kubectl"]);
+    says(&world, State::Healthy, &["shows a repair, but it is blocked", "revert that change with kubectl"]);
 }
 
 #[test]
@@ -441,7 +441,7 @@ fn plan_reports_quorum_as_unknown_if_only_connections_from_this_tool_time_out() 
         let about = render::About { file: "orders.toml", permissions: &Default::default(), unfinished: None };
         let text = rendering::text(&world.plan(), about, None, 1000);
         assert!(text.contains("0 of 3 voters known to be healthy  ·  quorum unknown\n"), "{text}");
-        assert!(text.contains("try again"), "{text}");
+        assert!(world.plan().blocked[0].help_message().text().contains("This tool cannot connect"));
         assert!(!text.contains("links between members ok") && !text.contains("no quorum"), "{text}");
     }
 }

@@ -342,15 +342,17 @@ fn member_that_reports_corruption_blocks_a_restart() {
 #[test]
 fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     let mut world = World::bootstrapped();
-    world.intent.restart = true;
     world.etcd_state().statuses.insert("orders-2".into(), Err("refused".into()));
-    world.pods()[2].problem = waiting("ImagePullBackOff", "no such image");
-    let help = world.plan().blocked[0].help.clone().expect("a way out");
-    assert!(
-        help.text().contains("orders-2: its image cannot be pulled") && !help.text().contains("--replace"),
-        "{help:?}"
-    );
-    assert!(help.text().contains("correct or revert it"), "{help:?}");
+    world.pods()[2].ready = false;
+    world.pods()[2].unready_since = Some(NOW - jiff::SignedDuration::from_mins(5));
+    world.live.evidence.insert("orders-2".into(), Default::default());
+    for reason in ["ImagePullBackOff", "InvalidImageName"] {
+        world.pods()[2].problem = waiting(reason, "no such image");
+        let Some(etcdctl_stack::plan::Remedy::ByHand { what }) = world.report().remedy else {
+            panic!("no advice")
+        };
+        assert!(what.text().ends_with("correct `[image]`"), "{what:?}");
+    }
 }
 
 #[test]
@@ -553,7 +555,7 @@ fn learner_is_removed_before_nospace_is_cleared_and_added_again_afterwards() {
             world.plan().blocked[0]
                 .help
                 .as_ref()
-                .is_some_and(|help| help.text().contains("`etcdctl-stack apply FILE --replace orders-2`"))
+                .is_some_and(|help| help.text().contains("`etcdctl-stack apply FILE --replace orders-2 "))
         );
         world.intent.replace.insert("orders-2".into());
         let plan = world.unblocked_plan();

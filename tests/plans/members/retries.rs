@@ -21,9 +21,8 @@ fn retry_is_told_to_wait_for_the_member_that_the_killed_run_has_restarted() {
     pod.ready = false;
     pod.created = Some(NOW);
     pod.revision = Some("orders-7d".into());
-    let help =
-        "orders-2 is restarting for the unfinished run. Wait until its pod is Ready, and then apply again";
-    assert_eq!(world.plan().blocked[0].help_message().text(), help);
+    let help = world.plan().blocked[0].help_message().text();
+    assert!(help.contains("wait until the pod of orders-2 is Ready"), "{help}");
 }
 
 /// Someone added a hook on 2026-11-17. An edit has since reached orders-2, and the stack file is reverted.

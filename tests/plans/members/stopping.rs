@@ -166,7 +166,10 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
     assert_eq!(planned(&world).warning_texts(), [format!("orders-2 has no pod: {cause}")]);
     world.intent.restart = true;
     let help = planned(&world).blocked[0].help.clone().expect("help");
-    assert!(help.text().contains(cause) && !help.text().contains("--replace"), "{help:?}");
+    assert!(
+        help.text().contains("reject the pod of orders-2") && !help.text().contains("--replace"),
+        "{help:?}"
+    );
 }
 
 #[test]

@@ -353,7 +353,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
-    warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
+    warns_of(&plan, "orders-1 cannot restart with its data");
     world.intent.replace.insert("orders-1".to_owned());
     let plan = world.unblocked_plan();
     assert!(titles(&plan).iter().any(|title| title.starts_with("restart orders-2")), "{:?}", titles(&plan));

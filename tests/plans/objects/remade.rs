@@ -254,7 +254,7 @@ fn file_system_is_not_grown_by_a_restart_with_a_template_that_the_member_has_nev
 #[test]
 fn volume_of_a_pending_pod_grows_after_the_new_template_has_started_that_pod() {
     let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
-    world.pods()[1].phase = "Pending".to_owned();
+    world.pods()[1].phase = "Pending".into();
     world.pods()[1].ready = false;
     world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     assert_eq!(verbs(&world.unblocked_plan())[..5], ["grow", "grow", "apply", "restart", "grow"]);
@@ -273,7 +273,7 @@ fn pvc_with_enough_capacity_is_not_expanded() {
 #[test]
 fn pending_pvc_is_skipped_during_volume_expansion() {
     let mut world = expandable(LARGER);
-    world.pvcs()[1].phase = "Pending".to_owned();
+    world.pvcs()[1].phase = "Pending".into();
     let plan = world.plan();
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let grown = actions.filter_map(|action| match action {

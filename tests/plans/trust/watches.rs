@@ -112,7 +112,7 @@ fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
     let plan = world.applicable_plan();
     assert_eq!((verbs(&plan), plan.complete), (vec!["revoke"], false));
     warns_of(&plan, "watches that are already open keep their old access");
-    warns_of(&plan, "--replace orders-1");
+    warns_of(&plan, "has to be replaced");
 
     world.journal().run = Some(run(plan.resolved_intent.clone(), None));
     there(&mut world).users.insert("app".into(), User::default());

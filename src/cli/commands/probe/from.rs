@@ -98,7 +98,8 @@ pub async fn probe_from_namespace(
     let status = &status::status_of(loaded, planned, global, output.now());
     let pods = planned.observed.live.pods.found().map_or_default(Vec::as_slice);
     let logged = cluster.reader().logged_request_errors(&desired.names, pods, first_read_at.elapsed()).await;
-    let refusals = notes::refused_requests_note(observed, &planned.observed, &logged);
+    let readable = sender.readable_ranges(desired);
+    let refusals = notes::refused_requests_note(observed, &planned.observed, &logged, &readable);
     let probing = Probing {
         plan: &planned.plan,
         observed: &planned.observed,

@@ -14,6 +14,7 @@ use crate::{
     plan::{
         Blocked, Code, Command, Intent, Restore, data::data_dirs, model::facts::foreign_data_dir_field_owners,
     },
+    value::reason::Phase,
     value::{
         member::quorum,
         message::{Message, message},
@@ -115,7 +116,7 @@ impl Voters {
         }
         let is_annotated = |ordinal: usize| {
             live.pvc(&names.pvc(ordinal).name).is_some_and(|pvc| {
-                pvc.cluster_id.is_some() && pvc.cluster_id == cluster.cluster_id && pvc.phase != "Lost"
+                pvc.cluster_id.is_some() && pvc.cluster_id == cluster.cluster_id && pvc.phase != Phase::Lost
             })
         };
         let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {

@@ -169,7 +169,7 @@ pub fn describe_unraised_revision() -> Message {
     message!(
         "`--restore previous` has switched back to the earlier data, but has not raised the revision, so \
          watches may silently miss changes. Either restart every client that watches keys and run \
-         {abandon}, or try again with {apply}, which needs `--allow-downtime`",
+         {abandon}, or try again with {apply}, which restarts the members",
         abandon = Command::abandon(),
         apply = Command::plain_apply(),
     )

@@ -143,7 +143,7 @@ fn check_recovery_is_needed(
         let help = if run.is_some_and(|run| run.resolved_intent.restore.is_some()) {
             "`--abandon` drops the unfinished recovery"
         } else {
-            "run `status` to check each member, and use `--replace` to rebuild a broken member"
+            "run `status` to check each member"
         };
         return not_yet("the cluster has a quorum, so there is nothing to recover", help);
     }

@@ -18,6 +18,7 @@ use crate::{
         model::{admission_help, context::PlanContext, facts::replicas},
         objects::dry_runs::changed_cron_jobs,
     },
+    value::reason::Phase,
     value::{
         message::message,
         object::{Kind, Object, ObjectKey},
@@ -211,10 +212,10 @@ fn snapshot_staging_pod(
     }
     let has_node = live.pod(&names.member(0)).is_some_and(|pod| pod.node.is_some());
     let pvc = live.pvc(&names.pvc(0).name);
-    let is_shared = pvc.is_some_and(|pvc| pvc.phase == "Bound" && !pvc.terminating && !pvc.is_exclusive);
+    let is_shared = pvc.is_some_and(|pvc| pvc.phase == Phase::Bound && !pvc.terminating && !pvc.is_exclusive);
     // If the first member's pod has no node, the staging volume and the member's volume could end up in different
     // zones.
-    if !has_node && !is_shared && pvc.is_some_and(|pvc| pvc.phase == "Bound") {
+    if !has_node && !is_shared && pvc.is_some_and(|pvc| pvc.phase == Phase::Bound) {
         return None;
     }
     let class = pvc.and_then(|pvc| pvc.class.clone()).or_else(|| stack.storage.class.clone());

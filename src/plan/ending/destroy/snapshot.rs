@@ -105,7 +105,7 @@ fn obstacle_to_disconnecting(
     } else if has_clients && let Some((name, problem)) = lost {
         cannot_restart(
             &format!("the PVC of {name} {problem}"),
-            message!("first run {replace}", replace = Command::replace(name)),
+            message!("first repair that member as {status} advises", status = Command::tool("status")),
         )
     } else if has_untested_template(desired, observed) {
         cannot_restart(

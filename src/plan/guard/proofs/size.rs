@@ -17,6 +17,7 @@ use crate::{
         data::unused_pvc::is_unused,
         model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
+    value::reason::Phase,
     value::{command::Command, field::Owned, object::Object, repair::Repair},
     world::roster::MemberFacts,
 };
@@ -126,7 +127,7 @@ fn generation(set: &Object) -> u64 {
 fn can_join(context: GuardContext<'_>, member: &MemberFacts<'_>) -> bool {
     let is_known =
         context.desired.names.data_in_pods || is_unused(member) || has_former_member_pvc(context, member);
-    is_known && member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
+    is_known && member.pod.is_some_and(|pod| pod.phase == Phase::Running && !pod.terminating)
 }
 
 /// Returns true if the PVC of `member` has the data of a member that was removed from this cluster: the PVC is

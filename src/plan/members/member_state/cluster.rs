@@ -3,7 +3,7 @@
 use super::State;
 use crate::{
     desired::{CLUSTER_ID, Desired},
-    plan::{Blocked, Code, members::cluster_health, model::context::PlanContext},
+    plan::{Blocked, Code, model::context::PlanContext},
     value::{
         command::Command,
         member::{Id, Role, quorum},
@@ -118,7 +118,7 @@ pub fn no_quorum_reason(
                 "the quorum is unknown, because this tool got no answer from {}",
                 unresponsive.join(", ")
             ),
-            cluster_health::TRY_AGAIN,
+            "the members' pods are Ready, so the cluster may be healthy but unreachable from this tool",
         );
     }
     let (with, storage_kind) =

@@ -9,11 +9,7 @@ use crate::{
         Blocked, Code, Intent, Warning, WarningCode, members::procedures::due_for_restart,
         model::context::PlanContext,
     },
-    value::{
-        command::Command,
-        member::quorum,
-        message::{Message, message},
-    },
+    value::{command::Command, member::quorum, message::message},
     world::{
         observed::Journal,
         roster::{MemberFacts, Roster},
@@ -51,15 +47,12 @@ pub fn dispensable_lost_voters(context: PlanContext<'_>, state: &State) -> BTree
     if can_regain_quorum { lost } else { BTreeSet::new() }
 }
 
-/// Advises replacing each voter that has lost its data, once the others are running again.
+/// Warns about each voter that has lost its data, and stays down while the plan brings the others back.
 pub fn lost_data_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     let warning = |ordinal: &usize| {
         let member = context.desired.names.member(*ordinal);
-        WarningCode::MemberDataLost.warning(message!(
-            "{member} cannot restart with its data: once the other members are running, {replace} \
-             rebuilds it from their data",
-            member,
-            replace = Command::replace(&member)
+        WarningCode::MemberDataLost.warning(format!(
+            "{member} cannot restart with its data, so it has to be replaced once the other members are running"
         ))
     };
     state.lost.iter().map(warning).collect()
@@ -112,57 +105,19 @@ pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked
                         "if the PVC is empty, delete it so that the cluster can start without this member"
                             .into()
                     }
-                    _ => lost_data_advice(context.roster, state, member),
+                    _ => describe_loss(state).into(),
                 },
             ))
         });
     lost.collect()
 }
 
-/// Returns the advice for a member that has lost its data.
-fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message {
-    let has_data =
-        |ordinal: &usize| roster.at(*ordinal).and_then(MemberFacts::describe_logged_data_loss).is_none();
-    let may_revive = due_for_restart(state, &state.unresponsive).iter().any(has_data);
-    let is_mostly_lost =
-        state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
-    // A member on a NotReady node may have newer data.
-    let are_all_seen = roster.members().all(|member| member.not_ready_node_if_unresponsive().is_none());
-    let survivor = roster.most_up_to_date_voter().filter(|member| member.identity_mismatch().is_none());
-    if let Some(survivor) = survivor
-        && !state.quorum
-        && is_mostly_lost
-        && are_all_seen
-    {
-        return message!(
-            "the cluster cannot regain its quorum, because too many members have lost their data: save the \
-             data of {survivor} with {save}, then restore that snapshot with {restore}",
-            survivor = survivor.name,
-            save = Command::save_member_snapshot(&survivor.name),
-            restore = Command::restore_with_placeholder()
-        );
-    }
+/// Says what it means for the cluster that a member has lost its data.
+fn describe_loss(state: &State) -> &'static str {
     match state.voters() {
-        1 => message!(
-            "no other member has a copy of the data. If this member is still running, save a snapshot with \
-             {save}. Otherwise, restore an earlier snapshot with {restore}",
-            save = Command::save_member_snapshot(member),
-            restore = Command::restore_with_placeholder()
-        ),
-        _ if !state.quorum && may_revive => message!(
-            "this member cannot be replaced without a quorum. If your changes to the stack file fix the \
-             other members, run {replace}. That run only restarts those members, so apply again afterwards \
-             to replace {member}",
-            replace = Command::replace(member),
-            member
-        ),
-        _ if !state.quorum => {
-            "bring the other members back first; this member cannot be replaced without a quorum".into()
-        }
-        _ => message!(
-            "{replace} removes the member and lets it rejoin with a copy of the other members' data",
-            replace = Command::replace(member)
-        ),
+        1 => "no other member has a copy of the data",
+        _ if state.quorum => "the member has to be replaced",
+        _ => "bring the other members back first; this member cannot be replaced without a quorum",
     }
 }
 
@@ -217,7 +172,7 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
         // The status of a pod can still show a crash when its member already answers again.
         let member = roster.at(*ordinal).filter(|member| member.response().is_none())?;
         let why = format!("{} is lost: {}", member.name, member.describe_logged_data_loss()?);
-        Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &member.name)))
+        Some(Blocked::because(Code::MemberLost, why, describe_loss(state)))
     });
     lost.collect()
 }

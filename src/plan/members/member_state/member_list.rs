@@ -83,7 +83,7 @@ fn ordinal_gap_blockers(desired: &Desired, roster: &Roster<'_>, state: &State) -
             format!(
                 "someone removed {member} from etcd's member list, and it cannot rejoin with its old data"
             ),
-            message!("{replace} lets it rejoin on an empty volume", replace = Command::replace(&member)),
+            "the member has to be replaced",
         )
     };
     let is_removed = |ordinal: &usize| {
@@ -101,16 +101,9 @@ fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
         let member = desired.names.member(*ordinal);
         let url = desired.names.peer_url(*ordinal);
         let help = if state.quorum {
-            message!(
-                "{replace} removes the voter from etcd and adds it back as a learner",
-                replace = Command::replace(&member)
-            )
+            "the voter has to be replaced, so that it joins as a learner"
         } else {
-            message!(
-                "the cluster lost its quorum when this voter was added, and cannot regain it until the \
-                 voter starts. Run {replace} to start the voter's pod",
-                replace = Command::replace(&member)
-            )
+            "the cluster lost its quorum when this voter was added, and cannot regain it until the voter starts"
         };
         let reason =
             format!("someone added {member} to etcd as a voter at {url}, but that member has never started");

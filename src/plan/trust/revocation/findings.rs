@@ -10,6 +10,7 @@ use super::{
 use crate::{
     desired::{Desired, parse_applied_stack, revocation as list},
     plan::{Blocked, Code, Command, Draft, Help, Intent, Verb, Warning, WarningCode, trust::access::Subject},
+    value::reason::Phase,
     value::{
         certificate::Side,
         message::{Message, message},
@@ -136,7 +137,7 @@ pub fn describe_unenforced(desired: &Desired, live: &Live) -> Option<String> {
     let revisions = live.revisions.found()?;
     let mut accepting = Vec::new();
     let mut connected = Vec::new();
-    for pod in live.pods.found()?.iter().filter(|pod| pod.phase == "Running") {
+    for pod in live.pods.found()?.iter().filter(|pod| pod.phase == Phase::Running) {
         let Some(revision) = revisions.iter().find(|revision| pod.revision.as_ref() == Some(&revision.name))
         else {
             continue;

@@ -11,6 +11,7 @@ use crate::{
     desired::{Desired, desired},
     stack::parse_and_check,
     value::member::{Alarm, Id, Role},
+    world::roster::Condition,
     world::{
         observed::{
             DryRun, EtcdState, Fetched, Journal, Lookup, Members, Node, Observed, Pod, PodProblem, Pvc,
@@ -125,7 +126,7 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
         flag("stranded", it.is_volume_unreachable()),
         flag("more-disk", it.is_out_of_disk() && !it.is_full_and_unexpandable()),
         flag("full-for-good", it.is_full_and_unexpandable()),
-        flag("held-up", it.describe_finalizer_or_rejection().is_some()),
+        flag("held-up", matches!(it.condition(), Some(Condition::Held(_) | Condition::Rejected(_)))),
         flag("dead-pod-held", it.finalizers_to_remove(roster.has_quorum()).is_some()),
         flag("refused", it.is_pod_rejected()),
     ]

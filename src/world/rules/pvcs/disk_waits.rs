@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::{
     value::object::{Object, items},
+    value::reason::{Phase, Reason},
     world::observed::Event,
 };
 
@@ -14,11 +15,12 @@ use crate::{
 ///
 /// Kubernetes keeps repeating that a PVC waits for its provisioner, so a failure is preferred even if it is older.
 pub fn find_disk_event(events: &[Event]) -> Option<&Event> {
-    let of_pvcs = || events.iter().filter(|event| event.pvc.is_some() && event.is_about_provisioning());
+    let of_pvcs =
+        || events.iter().filter(|event| event.pvc.is_some() && event.reason.is_about_provisioning());
     let is_mount_failure =
-        |event: &&Event| ["FailedAttachVolume", "FailedMount"].contains(&event.reason.as_str());
+        |event: &&Event| matches!(event.reason, Reason::FailedAttachVolume | Reason::FailedMount);
     of_pvcs()
-        .find(|event| event.reason == "ProvisioningFailed")
+        .find(|event| event.reason == Reason::ProvisioningFailed)
         .or_else(|| of_pvcs().next())
         .or_else(|| events.iter().find(is_mount_failure))
 }
@@ -54,7 +56,7 @@ pub fn find_pvc_user(pvc: &Object, pods: &[Object]) -> Option<PvcUser> {
     let is_user = |pod: &&Object| {
         let mounts_pvc = items(&pod.body["spec"]["volumes"])
             .any(|volume| volume["persistentVolumeClaim"]["claimName"] == pvc.key.name.as_str());
-        let has_exited = matches!(pod.body["status"]["phase"].as_str(), Some("Succeeded" | "Failed"));
+        let has_exited = matches!(Phase::of(&pod.body["status"]), Phase::Succeeded | Phase::Failed);
         mounts_pvc
             && !has_exited
             && pod.body["spec"]["nodeName"].is_string()
@@ -79,7 +81,7 @@ mod tests {
     use crate::value::object::{Kind, ObjectKey};
 
     fn event(pvc: Option<&str>, reason: &str) -> Event {
-        Event { pvc: pvc.map(str::to_owned), reason: reason.to_owned(), message: "why".to_owned(), at: None }
+        Event { pvc: pvc.map(str::to_owned), reason: reason.into(), message: "why".to_owned(), at: None }
     }
 
     #[test]

@@ -16,11 +16,12 @@ use crate::{
     },
     clients::kubernetes::Error,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
-    plan::{Caller, Intent},
+    plan::{Caller, Intent, rollback::is_promised_rollback},
     value::message::message,
 };
 
-/// Runs `apply`. Unlike on the command line, `--expect` also accepts any empty plan.
+/// Runs `apply`. Unlike on the command line, `--expect` also accepts any empty plan, and the rollback that an
+/// interrupted run has promised.
 pub async fn apply(
     loaded: &StackFile,
     arguments: &mut Apply,
@@ -56,7 +57,7 @@ pub async fn apply(
         if refused.as_ref() == Some(&idle) || Instant::now() >= deadline && refused.is_some() {
             return Err(Exit::Mismatch);
         }
-        arguments.how.expect = Some(idle.empty_plan.clone().unwrap_or_else(|| approved.clone()));
+        arguments.how.expect = Some(idle.exempt_plan.clone().unwrap_or_else(|| approved.clone()));
         let result = apply_stack_file(loaded.clone(), None, arguments, global, output).await;
         arguments.how.expect = Some(approved.clone());
         if result != Err(Exit::Mismatch) {
@@ -69,8 +70,8 @@ pub async fn apply(
 /// The state of the stack, read while no other run holds the lock.
 #[derive(PartialEq)]
 struct Idle {
-    /// The plan's digest, if the plan is empty and so needs no approval.
-    empty_plan: Option<String>,
+    /// The plan's digest, if the plan needs no approval.
+    exempt_plan: Option<String>,
     /// The start and end of the latest run, which show whether another Job has run in the meantime.
     last_run: Option<(Timestamp, Option<Timestamp>)>,
 }
@@ -83,7 +84,7 @@ async fn wait_until_idle(
 ) -> Result<Option<Idle>, Error> {
     let mut was_locked = false;
     loop {
-        let Planned { plan, observed, .. } =
+        let Planned { plan, desired, observed } =
             cluster.preview(loaded, &Intent::default(), &Caller::default()).await?;
         let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if is_locked && Instant::now() >= deadline {
@@ -93,8 +94,9 @@ async fn wait_until_idle(
         // run finished.
         if !is_locked && !was_locked {
             let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+            let is_exempt = plan.is_empty() || is_promised_rollback(&plan, &desired, &observed);
             return Ok(Some(Idle {
-                empty_plan: if plan.is_empty() && !plan.once.is_waiting {
+                exempt_plan: if is_exempt && !plan.once.is_waiting {
                     plan.digest.clone().map(|digest| digest.0)
                 } else {
                     None
