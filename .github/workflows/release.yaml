@@ -38,6 +38,8 @@ jobs:
         env:
           TAG: ${{ github.ref_name }}
         run: grep -qx "version = \"${TAG#v}\"" Cargo.toml
+      - name: The manual describes a published tool
+        run: tools/release/check-manual
       - name: Install the Rust that the tests use
         run: |
           rust=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
