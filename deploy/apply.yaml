@@ -1,4 +1,4 @@
-# An identity that can plan and apply the stacks in the namespace `etcd-orders`, and nothing else:
+# An identity that can plan and apply the stacks in the namespace `etcd-orders`, and in no other:
 #   kubectl create namespace etcd-orders
 #   kubectl apply -f deploy/apply.yaml
 #   kubectl create token deployer --namespace etcdctl-stack
