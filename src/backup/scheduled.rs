@@ -22,7 +22,7 @@ use crate::{
         member::{Alarm, Role},
         policy_delay::may_be_filtered,
     },
-    world::rules::damage,
+    world::rules::damage::{self, Responder},
     world::rules::snapshots::{self, Candidate},
 };
 
@@ -94,13 +94,13 @@ impl Members<'_> {
         if !alarms.iter().any(Alarm::is_of_corruption) {
             return pick_sender(&alarms);
         }
-        let hashes = voters.iter().map(async |voter| {
-            let client = clients[voter.ordinal].as_ref().ok()?;
-            Some((voter.status.as_ref().ok()?.member_id, client.hash_after_alarms().await.ok()?))
+        let responders = voters.iter().map(async |voter| {
+            let status = voter.status.as_ref().ok()?;
+            let hash = clients[voter.ordinal].as_ref().ok()?.hash_after_alarms().await.ok();
+            Some(Responder { id: status.member_id, leader: status.leader, hash })
         });
-        let hashes = join_all(hashes).await.into_iter().flatten().collect();
-        let leader = healthy.status().await.map_err(failed_attempt)?.leader;
-        pick_sender(&damage::compare(&hashes, voters.len(), Some(leader)).blame(&alarms, |_| true))
+        let responders = Vec::from_iter(join_all(responders).await.into_iter().flatten());
+        pick_sender(&damage::compare(&responders, voters.len()).blame(&alarms, |_| true))
     }
 
     /// Saves a snapshot of the first member, without requiring a quorum.

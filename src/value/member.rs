@@ -132,6 +132,11 @@ impl Membership {
         named.max_by_key(|(_, votes)| *votes)
     }
 
+    /// Whether a member has this ID.
+    pub fn contains(&self, id: Id) -> bool {
+        self.members.iter().any(|member| member.id == id)
+    }
+
     /// Returns the number of voting members.
     pub fn voters(&self) -> usize {
         self.members.iter().filter(|member| member.role == Role::Voter).count()

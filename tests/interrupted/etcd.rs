@@ -325,6 +325,13 @@ impl State {
                 Ok(())
             }
             Change::MoveLeader(to) => self.move_leader(via, *to),
+            Change::RaiseAlarm(alarm) => {
+                self.served_by(via)?;
+                if !self.alarms.contains(alarm) {
+                    self.alarms.push(alarm.clone());
+                }
+                Ok(())
+            }
             Change::Disarm(alarm) => {
                 self.served_by(via)?;
                 self.alarms.retain(|raised| raised != alarm);

@@ -266,8 +266,11 @@ impl State {
         }
         let asked =
             self.pods.keys().filter(|via| self.lets_the_tool_in(**via).and(self.served_by(**via)).is_ok());
-        let hashes = asked.filter_map(|via| Some((self.data(*via)?.id, self.hash_of(*via)))).collect();
-        damage::compare(&hashes, log.voters().count(), self.leader.as_ref().map(|leader| leader.id))
+        let responders = asked.filter_map(|via| {
+            let leader = self.leader.as_ref()?.id;
+            Some(damage::Responder { id: self.data(*via)?.id, leader, hash: Some(self.hash_of(*via)) })
+        });
+        damage::compare(&Vec::from_iter(responders), log.voters().count())
     }
 
     /// What running members say in TLS handshakes.

@@ -430,6 +430,7 @@ impl World for Simulator {
             Change::Remove(_) => "remove",
             Change::SetPeerUrls(..) => "set peer URLs",
             Change::MoveLeader(_) => "move leader",
+            Change::RaiseAlarm(_) => "raise an alarm",
             Change::Disarm(_) => "disarm",
             Change::Compact => "compact",
             Change::Defragment => "defragment",

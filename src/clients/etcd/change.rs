@@ -16,6 +16,8 @@ pub enum Change {
     SetPeerUrls(Id, Vec<String>),
     /// Transfers leadership to a voter. Must be sent to the leader.
     MoveLeader(Id),
+    /// Raises an alarm. Does nothing if it is raised.
+    RaiseAlarm(Alarm),
     /// Clears an alarm. Does nothing if it is not raised.
     Disarm(Alarm),
     /// Deletes the old values of all keys; the current values are kept.
@@ -38,6 +40,7 @@ impl Client {
             Change::Remove(id) => self.remove(*id).await,
             Change::SetPeerUrls(id, urls) => self.set_peer_urls(*id, urls).await,
             Change::MoveLeader(id) => self.move_leader(*id).await,
+            Change::RaiseAlarm(alarm) => self.raise_alarm(alarm).await,
             Change::Disarm(alarm) => self.disarm(alarm).await,
             Change::Compact => self.compact().await,
             Change::Defragment => self.defragment().await,

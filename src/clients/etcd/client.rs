@@ -132,8 +132,21 @@ impl Client {
 
     /// Disarms an alarm of a member; does nothing if it is not active.
     pub async fn disarm(&self, alarm: &Alarm) -> Result<(), Error> {
+        self.change_alarm(proto::alarm_request::AlarmAction::Deactivate, alarm).await
+    }
+
+    /// Raises an alarm; does nothing if it is active.
+    pub async fn raise_alarm(&self, alarm: &Alarm) -> Result<(), Error> {
+        self.change_alarm(proto::alarm_request::AlarmAction::Activate, alarm).await
+    }
+
+    async fn change_alarm(
+        &self,
+        action: proto::alarm_request::AlarmAction,
+        alarm: &Alarm,
+    ) -> Result<(), Error> {
         let message = proto::AlarmRequest {
-            action: proto::alarm_request::AlarmAction::Deactivate.into(),
+            action: action.into(),
             member_id: alarm.member_id.0,
             alarm: response::alarm_number(&alarm.name)?,
         };

@@ -9,8 +9,8 @@ use futures::{FutureExt as _, future::join_all};
 use tokio::net::TcpStream;
 
 use super::{
-    CHANGE_DEADLINE, Client, Dial, Error, READ_DEADLINE, Stream,
-    proto::{self, auth_client::AuthClient, maintenance_client::MaintenanceClient},
+    Client, Dial, Error, READ_DEADLINE, Stream,
+    proto::{self, auth_client::AuthClient},
 };
 use crate::value::{
     canonical::sha256,
@@ -210,16 +210,7 @@ impl SourceCluster {
         if !is_raised || !refuses_writes(client).await? {
             client.disarm(&fence.alarm()).await?;
         }
-        if !is_raised {
-            return Ok(());
-        }
-        let message = proto::AlarmRequest {
-            action: proto::alarm_request::AlarmAction::Activate.into(),
-            member_id: fence.member_id.0,
-            alarm: proto::AlarmType::Corrupt.into(),
-        };
-        let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        client.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
+        if is_raised { client.raise_alarm(&fence.alarm()).await } else { Ok(()) }
     }
 
     /// Returns the source's revision, a fingerprint of its auth state, and whether the fence blocks writes. The

@@ -432,6 +432,10 @@ impl World for Fake {
             Change::AddLearner(_) | Change::Promote(_) | Change::Remove(_) if refusing.contains(&via) => {
                 return Err(Failure::NotNow("not through this member".into()));
             }
+            Change::RaiseAlarm(alarm) => {
+                log.push(format!("raise {} of {}", alarm.name, alarm.member_id));
+                alarms.push(alarm.clone());
+            }
             Change::Disarm(alarm) => {
                 log.push(format!("disarm {} of {}", alarm.name, alarm.member_id));
                 alarms.retain(|raised| raised != alarm);

@@ -18,7 +18,10 @@ use super::{
 };
 use crate::{
     value::member::{Alarm, MemberProblem, Membership, Role, Status, committed},
-    world::{observed::Damage, rules::damage},
+    world::{
+        observed::Damage,
+        rules::damage::{self, Responder},
+    },
     world::{
         observed::{EtcdState, Fetched, IdentityMismatch, Lookup, Node, Pod},
         rules::health::{Health, TooFew, Voter, member_problem},
@@ -229,23 +232,19 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Compares the voters' data, but only during a CORRUPT alarm, because each voter reads its whole database.
+    /// Compares the voters' data, if an alarm calls for that.
     pub(super) async fn find_damage(&self, membership: &Membership, alarms: &[Alarm]) -> Damage {
-        if !alarms.iter().any(Alarm::is_of_corruption) {
+        if !damage::is_suspected(alarms, |id| membership.contains(id)) {
             return Damage::NotCompared;
         }
         let ask = async |ordinal: usize| {
+            let status = self.world.status(ordinal).await.ok()?;
             // Once a voter lists the alarms, it has applied every write.
-            self.world.alarms(ordinal).await.ok()?;
-            Some((self.world.status(ordinal).await.ok()?, self.world.hash(ordinal, 0).await.ok()?))
+            let hash = self.world.alarms(ordinal).await.and(self.world.hash(ordinal, 0).await).ok();
+            Some(Responder { id: status.member_id, leader: status.leader, hash })
         };
-        let responses = Vec::from_iter(
-            join_all(self.voter_ordinals(membership).into_iter().map(ask)).await.into_iter().flatten(),
-        );
-        let hashes = responses.iter().map(|(status, hash)| (status.member_id, *hash)).collect();
-        let leader =
-            membership.most_named(responses.iter().map(|(status, _)| status)).map(|(leader, _)| leader);
-        damage::compare(&hashes, membership.voters(), leader)
+        let responders = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;
+        damage::compare(&Vec::from_iter(responders.into_iter().flatten()), membership.voters())
     }
 
     /// Reads the active alarms from the voter that last returned the member list.

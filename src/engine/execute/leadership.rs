@@ -80,7 +80,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Queries these members concurrently, and returns the ordinal and status of each one that responds.
-    async fn read_statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
+    pub(super) async fn read_statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
         let asked =
             ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()

@@ -12,10 +12,9 @@ use super::{
 use crate::{
     clients::etcd::Change,
     value::{
-        member::{Alarm, Id, Member},
+        member::{Alarm, Id, Member, Membership},
         message::message,
     },
-    world::observed::Damage,
 };
 
 impl<W: World> Run<'_, W> {
@@ -33,15 +32,18 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let mut refusals = 0;
         let ordinal = self.names.ordinal_of(peer_url);
-        let mut damage = Damage::NotCompared;
+        let mut has_corrected_alarms = false;
         let removed = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
             let membership = run.wait_for_member_list_excluding(ordinal).await?;
             let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
             require_planned_member(name, member, planned)?;
             let id = member.id;
-            if damage == Damage::NotCompared {
-                let alarms = run.read_active_alarms().await.unwrap_or_default();
-                damage = run.find_damage(&membership, &alarms).await;
+            if !has_corrected_alarms {
+                let corrected = halt_unless_retryable(run.try_correct_alarms(&membership).await)?;
+                if let Some(reason) = corrected.reason_to_retry() {
+                    return Ok(Probe::NotYet(reason));
+                }
+                has_corrected_alarms = true;
             }
             // A member without a name has never started, so it has no data.
             if !member.name.is_empty() {
@@ -61,16 +63,26 @@ impl<W: World> Run<'_, W> {
             .await?
             .or_halt(|reason| Halt::because(format!("etcd could not remove {name}: {reason}")))?;
         let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
-        let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|member| member.id != *id));
+        let gone = planned.or(recorded).filter(|id| !membership.contains(*id));
         let Some(id) = gone else { return Ok(()) };
-        // A CORRUPT alarm may name a sound member. It has to last until the last damaged member is gone.
-        let should_clear = |alarm: &Alarm| match &damage {
-            Damage::Found(damaged) if alarm.is_of_corruption() && !damaged.is_empty() => {
-                damaged.iter().all(|other| *other == id)
-            }
-            _ => alarm.member_id == id,
-        };
-        self.clear_alarms(&format!("of member {id}"), should_clear).await
+        self.clear_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
+    }
+
+    /// Puts the CORRUPT alarms in the names of the damaged voters, because etcd may have named sound ones.
+    ///
+    /// A damaged voter then cannot become the leader, and writes stay blocked until the last such voter is gone. That
+    /// also holds for a resumed run, which can no longer compare the data of a voter that was removed.
+    async fn try_correct_alarms(&mut self, membership: &Membership) -> Result<(), Failure> {
+        let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
+        let raised = self.world.alarms(via).await?;
+        let blamed = self.find_damage(membership, &raised).await.blame(&raised, |id| membership.contains(id));
+        for alarm in blamed.iter().filter(|alarm| !raised.contains(alarm)) {
+            self.world.change(via, &Change::RaiseAlarm(alarm.clone())).await?;
+        }
+        for alarm in raised.iter().filter(|alarm| !blamed.contains(alarm)) {
+            self.world.change(via, &Change::Disarm(alarm.clone())).await?;
+        }
+        Ok(())
     }
 
     /// Records that the PVC at `ordinal` holds the data of a member that is about to be removed.
@@ -195,6 +207,16 @@ mod tests {
         let expected = ["remove a2", "disarm CORRUPT of a2"];
         assert_eq!(fake.state().log, expected);
         remove(&fake, Some(id(2)));
+        assert_eq!(fake.state().log, expected);
+    }
+
+    #[test]
+    fn alarm_names_the_damaged_member_before_that_member_is_removed() {
+        let fake = Fake::of(3);
+        fake.raise_alarm(1, "CORRUPT");
+        fake.state().hashes.insert(2, crate::value::member::DataHash { hash: 9, compacted: 0 });
+        remove(&fake, Some(id(2)));
+        let expected = ["raise CORRUPT of a2", "disarm CORRUPT of a1", "remove a2", "disarm CORRUPT of a2"];
         assert_eq!(fake.state().log, expected);
     }
 

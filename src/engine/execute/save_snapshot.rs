@@ -5,14 +5,14 @@
 //! `orders-2` has applied 701, both files are kept, and the journal records the snapshot of `orders-2`.
 
 use super::{
-    Halt, Run, World,
+    Failure, Halt, Run, World,
     until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     backup::snapshot::Confirmed,
     report::Event,
     world::{
-        observed::journal::Snapshot,
+        observed::{Damage, journal::Snapshot},
         rules::snapshots::{self, Candidate},
     },
 };
@@ -20,7 +20,20 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough, so
     /// this always saves a new snapshot.
+    ///
+    /// If the voters' data differs and no majority agrees, any voter may have the only sound copy, so each is saved.
     pub(super) async fn save_and_record_snapshot(&mut self) -> Result<(), Halt> {
+        let membership = self.wait_for_member_list().await?;
+        let alarms = self.retry_transient_failures(SECOND, async |run| {
+            Ok(run.read_active_alarms().await.map_err(Failure::NotNow))
+        });
+        let alarms = alarms.await?;
+        if self.find_damage(&membership, &alarms).await == Damage::Undecided {
+            let statuses = self.read_statuses(&self.voter_ordinals(&membership)).await;
+            return self
+                .save_survivor_snapshots(&Vec::from_iter(statuses.iter().map(|(ordinal, _)| *ordinal)))
+                .await;
+        }
         let saved = self.save_from_healthy_voter().await?;
         (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
         if let Some(run) = &mut self.journal.run {
@@ -84,8 +97,8 @@ impl<W: World> Run<'_, W> {
         let membership = self.wait_for_member_list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
-        let is_member = |id| membership.members.iter().any(|member| member.id == id);
-        let alarms = self.find_damage(&membership, &alarms).await.blame(&alarms, is_member);
+        let alarms =
+            self.find_damage(&membership, &alarms).await.blame(&alarms, |id| membership.contains(id));
         let mut voters = Vec::new();
         for ordinal in self.voter_ordinals(&membership) {
             let Ok(status) = self.world.status(ordinal).await else { continue };
@@ -127,6 +140,17 @@ mod tests {
         fake.state().hashes.insert(1, crate::value::member::DataHash { hash: 9, compacted: 0 });
         fake.run(async |run| run.save_and_record_snapshot().await).unwrap();
         assert_eq!(fake.state().log, ["snapshot of orders-2"]);
+    }
+
+    #[test]
+    fn every_voter_is_saved_if_no_majority_has_the_same_data() {
+        let fake = Fake::of(3);
+        fake.raise_alarm(1, "CORRUPT");
+        for hash in 1..3 {
+            fake.state().hashes.insert(hash as usize, crate::value::member::DataHash { hash, compacted: 0 });
+        }
+        fake.run(async |run| run.save_and_record_snapshot().await).unwrap();
+        assert_eq!(fake.state().log.len(), 3, "{:?}", fake.state().log);
     }
 
     #[test]

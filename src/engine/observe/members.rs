@@ -22,7 +22,7 @@ use crate::{
         Damage, EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod,
         each_once,
     },
-    world::rules::damage,
+    world::rules::damage::{self, Responder},
 };
 
 /// The etcd clients, keyed by member name.
@@ -332,17 +332,18 @@ async fn read_alarms(
     results.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
 }
 
-/// Compares the voters' data, but only during a CORRUPT alarm, because each voter reads its whole database.
+/// Compares the voters' data, if an alarm calls for that.
 async fn find_damage(etcd_state: &EtcdState, clients: &Clients) -> Damage {
-    if !etcd_state.alarms.iter().any(Alarm::is_of_corruption) {
+    if !damage::is_suspected(&etcd_state.alarms, |id| etcd_state.membership.contains(id)) {
         return Damage::NotCompared;
     }
-    let hashes = etcd_state.statuses.iter().map(async |(name, status)| {
+    let responders = etcd_state.statuses.iter().map(async |(name, status)| {
         let voter = status.as_ref().ok().filter(|status| status.role == Role::Voter)?;
-        Some((voter.member_id, clients.get(name)?.hash_after_alarms().await.ok()?))
+        let hash = clients.get(name)?.hash_after_alarms().await.ok();
+        Some(Responder { id: voter.member_id, leader: voter.leader, hash })
     });
-    let hashes = join_all(hashes).await.into_iter().flatten().collect();
-    damage::compare(&hashes, etcd_state.membership.voters(), etcd_state.leader())
+    let responders = Vec::from_iter(join_all(responders).await.into_iter().flatten());
+    damage::compare(&responders, etcd_state.membership.voters())
 }
 
 /// Combines the members' responses, preferring a linearizable member list.

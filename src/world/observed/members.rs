@@ -73,7 +73,7 @@ impl EtcdState {
 
     /// Returns the alarms that decide which changes are safe. See [`Damage::blame`].
     pub(crate) fn blamed_alarms(&self) -> Vec<Alarm> {
-        self.damage.blame(&self.alarms, |id| self.membership.members.iter().any(|member| member.id == id))
+        self.damage.blame(&self.alarms, |id| self.membership.contains(id))
     }
 }
 

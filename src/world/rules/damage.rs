@@ -4,22 +4,41 @@
 //! raises the alarm in the name of a follower. Replacing that follower would copy the damage. The voters' hashes decide
 //! instead. The alarm blocks every write, so the voters that know about it are all at the same revision.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use crate::{
-    value::member::{DataHash, Id, quorum},
+    value::member::{Alarm, DataHash, Id, quorum},
     world::observed::Damage,
 };
 
-/// Compares the hashes of the voters that have answered, out of so many `voters`.
+/// A voter that has returned its status.
+#[derive(Clone, Copy)]
+pub struct Responder {
+    /// The voter's member ID.
+    pub id: Id,
+    /// The leader, according to this voter.
+    pub leader: Id,
+    /// `None` if the hash could not be read.
+    pub hash: Option<DataHash>,
+}
+
+/// Whether the voters' data has to be compared, for which each voter reads its whole database. The fence of a move says
+/// nothing about the data.
+pub fn is_suspected(alarms: &[Alarm], is_member: impl Fn(Id) -> bool) -> bool {
+    alarms.iter().any(|alarm| alarm.is_of_corruption() && !alarm.is_fence(&is_member))
+}
+
+/// Compares the hashes of the `responders`, out of so many `voters`.
 ///
-/// A new member copies the leader, so the result is undecided unless the leader's hash is known.
-pub fn compare(hashes: &BTreeMap<Id, DataHash>, voters: usize, leader: Option<Id>) -> Damage {
-    let is_of_majority =
-        |hash: &&DataHash| hashes.values().filter(|other| other == hash).count() >= quorum(voters);
-    match hashes.values().find(is_of_majority) {
-        Some(sound) if leader.is_some_and(|leader| hashes.contains_key(&leader)) => Damage::Found(
-            BTreeSet::from_iter(hashes.iter().filter(|(_, hash)| *hash != sound).map(|(id, _)| *id)),
+/// A new member copies the leader, and any responder may become the leader. So the result is undecided unless the
+/// leader responds, and every responder's hash is known.
+pub fn compare(responders: &[Responder], voters: usize) -> Damage {
+    let is_complete = responders.iter().all(|voter| voter.hash.is_some())
+        && responders.iter().any(|voter| voter.id == voter.leader);
+    let is_of_majority = |voter: &&Responder| {
+        responders.iter().filter(|other| other.hash == voter.hash).count() >= quorum(voters)
+    };
+    match responders.iter().find(is_of_majority) {
+        Some(sound) if is_complete => Damage::Found(
+            responders.iter().filter(|voter| voter.hash != sound.hash).map(|voter| voter.id).collect(),
         ),
         _ => Damage::Undecided,
     }
@@ -29,26 +48,28 @@ pub fn compare(hashes: &BTreeMap<Id, DataHash>, voters: usize, leader: Option<Id
 mod tests {
     use super::*;
 
-    /// The first voter leads. `None` stands for a voter that does not answer.
-    fn damage(hashes: &[Option<u32>]) -> Damage {
-        let known = hashes
-            .iter()
-            .zip(1..)
-            .filter_map(|(hash, id)| Some((Id(id), DataHash { hash: (*hash)?, compacted: 0 })));
-        compare(&known.collect(), hashes.len(), Some(Id(1)))
+    /// The voters have the IDs 1, 2 and so on. Those after the last hash do not respond.
+    fn damage(hashes: &[Option<u32>], voters: usize, leader: u64) -> Damage {
+        let responders = hashes.iter().zip(1..).map(|(hash, id)| Responder {
+            id: Id(id),
+            leader: Id(leader),
+            hash: hash.map(|hash| DataHash { hash, compacted: 0 }),
+        });
+        compare(&Vec::from_iter(responders), voters)
     }
 
     #[test]
     fn voter_that_differs_from_the_majority_is_damaged_even_if_it_leads() {
-        assert_eq!(damage(&[Some(9), Some(7), Some(7)]), Damage::Found([Id(1)].into()));
-        assert_eq!(damage(&[Some(7), Some(7), Some(7), Some(9), None]), Damage::Found([Id(4)].into()));
-        assert_eq!(damage(&[Some(7), Some(7), None]), Damage::Found([].into()));
+        assert_eq!(damage(&[Some(9), Some(7), Some(7)], 3, 1), Damage::Found([Id(1)].into()));
+        assert_eq!(damage(&[Some(7), Some(7), Some(7), Some(9)], 5, 1), Damage::Found([Id(4)].into()));
+        assert_eq!(damage(&[Some(7), Some(7)], 3, 1), Damage::Found([].into()));
     }
 
     #[test]
-    fn damage_is_undecided_without_a_majority_or_without_the_leaders_hash() {
-        for hashes in [[Some(7), Some(8), Some(9)], [Some(7), Some(9), None], [None, Some(7), Some(7)]] {
-            assert_eq!(damage(&hashes), Damage::Undecided);
-        }
+    fn damage_is_undecided_without_a_majority_or_without_the_hash_of_a_possible_leader() {
+        assert_eq!(damage(&[Some(7), Some(8), Some(9)], 3, 1), Damage::Undecided);
+        assert_eq!(damage(&[Some(7), Some(9)], 3, 1), Damage::Undecided);
+        assert_eq!(damage(&[Some(7), Some(7)], 3, 3), Damage::Undecided);
+        assert_eq!(damage(&[Some(7), Some(7), None], 3, 1), Damage::Undecided);
     }
 }
