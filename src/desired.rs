@@ -214,7 +214,7 @@ pub fn desired(stack: &Stack) -> Desired {
 
 impl Desired {
     /// Hashes the settings of the stack file.
-    pub(crate) fn stack_hash(&self) -> String {
+    pub fn stack_hash(&self) -> String {
         crate::value::canonical::sha256(&serde_json::json!(self.stack))
     }
 

@@ -115,28 +115,9 @@ impl<'a> FailedStart<'a> {
         format!("{} {has} been down since a run changed the pod template{risk}", self.names())
     }
 
-    /// If the edit must not be reverted as a whole, says which settings have to stay, and why.
-    pub fn settings_to_keep(&self) -> Option<String> {
-        let mut pods = self.live.pods.found().into_iter().flatten();
-        let has_run = pods.any(|pod| has_new_template(&self.trial, pod) && !has_never_started(pod));
-        let settings = [
-            (
-                self.trial.changes_version && has_run,
-                "`cluster.version`, because the new version of etcd may have opened the data",
-            ),
-            (
-                self.trial.changes_trust,
-                "the settings for TLS and authentication, because the run may already have applied them",
-            ),
-            (self.trial.grows_volumes, KEEP_SIZE),
-        ];
-        let kept = Vec::from_iter(settings.into_iter().filter_map(|(stays, text)| stays.then_some(text)));
-        (!kept.is_empty()).then(|| kept.join(", and "))
-    }
-
     /// Says how to get the members back.
     pub fn describe_fix(&self) -> Message {
-        let keep = self.settings_to_keep();
+        let keep = settings_to_keep(&self.trial, self.live);
         let fix = describe_fix(self.desired, self.live, self.trial.helm.as_ref(), keep.as_deref());
         if self.has_errors() {
             fix
@@ -148,6 +129,25 @@ impl<'a> FailedStart<'a> {
             )
         }
     }
+}
+
+/// If the edit must not be reverted as a whole, says which settings have to stay, and why.
+pub(super) fn settings_to_keep(trial: &Trial, live: &Live) -> Option<String> {
+    let mut pods = live.pods.found().into_iter().flatten();
+    let has_run = pods.any(|pod| has_new_template(trial, pod) && !has_never_started(pod));
+    let settings = [
+        (
+            trial.changes_version && has_run,
+            "`cluster.version`, because the new version of etcd may have opened the data",
+        ),
+        (
+            trial.changes_trust,
+            "the settings for TLS and authentication, because the run may already have applied them",
+        ),
+        (trial.grows_volumes, KEEP_SIZE),
+    ];
+    let kept = Vec::from_iter(settings.into_iter().filter_map(|(stays, text)| stays.then_some(text)));
+    (!kept.is_empty()).then(|| kept.join(", and "))
 }
 
 /// Returns the members that are down with a fault which no recorded change to the pod template has caused.

@@ -23,8 +23,9 @@ mod promise;
 mod record;
 mod undo;
 
+pub use promise::is_promised_rollback;
 pub(super) use promise::promise;
-pub(crate) use promise::{is_promised_rollback, terms};
+pub(crate) use promise::terms;
 pub(super) use record::repeated_failure_warning;
 pub(crate) use record::{
     advice_after_rollback, describe_failure, describe_next_step, record_at_end, record_at_start,

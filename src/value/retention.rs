@@ -61,15 +61,18 @@ impl StoreRetention {
     ///
     /// Any other schedule needs a hold, because its next run may come sooner.
     pub fn window_to_hold(&self, next: &StoreRetention) -> Option<Window> {
-        let is_other_store = self.location != next.location || self.server != next.server;
         let keeps_fewer = self.policy.keep.is_none()
             || next.policy.keep < self.policy.keep
             || next.policy.keep_daily < self.policy.keep_daily
             || next.schedule != self.schedule;
         let is_shorter = next.policy.keep.is_some() && keeps_fewer
             || next.policy.continuous < self.policy.continuous
-            || next.policy != Policy::default() && is_other_store;
+            || next.policy != Policy::default() && !self.has_same_store(next);
         is_shorter.then(|| Window { snapshots: self.longest_lifetime(), change_log: self.policy.continuous })
+    }
+
+    pub(crate) fn has_same_store(&self, other: &Self) -> bool {
+        self.location == other.location && self.server == other.server
     }
 
     /// Returns the age up to which a snapshot may be kept if every scheduled backup succeeds. `None` means forever.

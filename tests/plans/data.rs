@@ -17,5 +17,6 @@ pub mod restoring_versions;
 mod retention;
 mod served;
 pub mod staging;
+mod stored_backups;
 pub mod too_early;
 pub mod vanished;

@@ -325,11 +325,18 @@ fn blocked_section(plan: &Plan, style: Style) -> String {
     for reason in format_failed_reads(plan) {
         let _infallible = writeln!(text, "{}\n", style.wrap(&format!("{mark} "), 2, &reason));
     }
-    text + &blockers(&plan.blocked, style)
+    // The next step has a line of its own, except in a plan of the operations in `[once]`.
+    let describe_help =
+        if plan.once.operations.is_empty() { plan::Help::without_next_step } else { plan::Help::message };
+    text + &blockers(&plan.blocked, describe_help, style)
 }
 
 /// Renders the reasons that block a plan, each with its facts and its help.
-pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
+pub(crate) fn blockers(
+    all: &[plan::Blocked],
+    describe_help: fn(&plan::Help) -> Message,
+    style: Style,
+) -> String {
     let mut text = String::new();
     let mark = style.bad("✗");
     for blocked in all {
@@ -345,7 +352,7 @@ pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
             };
         }
         if let Some(help) = &blocked.help {
-            text += &style.line("  help: ", 8, help.without_next_step());
+            text += &style.line("  help: ", 8, describe_help(help));
         }
         let _infallible = writeln!(text, "  {}\n", style.dim(&blocked.code));
     }

@@ -310,7 +310,7 @@ pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     address.into_iter().chain(stages).chain(all.into_iter().flatten()).collect()
 }
 
-fn describe_last_backup(status: &ClusterStatus) -> Option<String> {
+pub(super) fn describe_last_backup(status: &ClusterStatus) -> Option<String> {
     match status.stored_backups {
         Some(stored) if stored.checked => {
             Some(stored.newest_snapshot.map_or("none in the store".to_owned(), when))

@@ -73,6 +73,14 @@ pub(crate) fn backups_in_force(desired: &Desired, live: &Live) -> BackupRecord {
     running.unwrap_or(recorded)
 }
 
+/// Whether the stack file names the store that the Jobs write to. An edit that has not been applied may name another.
+pub(crate) fn is_store_in_use(desired: &Desired, live: &Live) -> bool {
+    let wanted = desired.stack.backup.as_ref().map(Backup::store_retention);
+    wanted
+        .zip(backups_in_force(desired, live).retention)
+        .is_some_and(|(wanted, used)| wanted.has_same_store(&used))
+}
+
 pub(crate) fn hash_of_table(stack: &Stack) -> String {
     sha256(&json!(stack.backup))
 }

@@ -69,7 +69,7 @@ impl Plan {
     /// Sets the next step in the help of the blocker at `index`. The digest does not cover any help.
     pub(in crate::plan) fn set_next_step(&mut self, index: usize, step: Message) {
         if let Some(help) = &mut self.0.blocked[index].help {
-            help.next_step = Some(step);
+            help.next_step = Some(Box::new(step));
         }
     }
 

@@ -12,7 +12,7 @@ pub struct Help {
     /// What to do if the advice cannot work.
     pub last_resort: Option<Box<ConditionalStep>>,
     /// The adviser's next step, if the blocker is about the cluster's health.
-    pub next_step: Option<Message>,
+    pub next_step: Option<Box<Message>>,
 }
 
 /// A step that is only safe under a condition which this tool cannot check.
@@ -38,7 +38,7 @@ impl Help {
     /// Returns the whole help.
     pub fn message(&self) -> Message {
         let mut whole = self.without_next_step();
-        if let Some(step) = &self.next_step {
+        if let Some(step) = self.next_step.as_deref() {
             whole.push(message!(". Next: {step}", step));
         }
         whole
@@ -64,7 +64,7 @@ impl Help {
     pub(crate) fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
         let last_resort = self.last_resort.as_deref_mut().into_iter();
         let last_resort = last_resort.flat_map(|ConditionalStep { condition, step }| [condition, step]);
-        [&mut self.advice].into_iter().chain(last_resort).chain(&mut self.next_step)
+        [&mut self.advice].into_iter().chain(last_resort).chain(self.next_step.as_deref_mut())
     }
 }
 

@@ -8,14 +8,13 @@ use crate::{
     desired::{Desired, revocation::STAMP},
     plan::{
         Action, Draft, NoRollback, Plan, RestartReason, Rollback, Step, check::placement::has_autoscaler,
-        failed_start::FailedStart,
+        failed_start::settings_to_keep,
     },
-    value::{object::Object, version::Version},
-    world::{
-        observed::{Live, Observed},
-        roster::Roster,
-        rules::starting::RollbackTerms,
+    value::{
+        object::{Named, Object, ObjectKey},
+        version::Version,
     },
+    world::{observed::Live, rules::starting::RollbackTerms},
 };
 
 /// Returns what the run does if a member cannot start, or `None` if the plan is blocked or restarts no member.
@@ -53,19 +52,22 @@ pub(crate) fn terms(plan: &Plan, desired: &Desired, live: &Live) -> Option<Rollb
     })
 }
 
-/// Whether the plan only finishes the rollback that an interrupted run's plan promised. The approval of that plan
+/// Whether the plan only undoes an interrupted run, as that run's own rollback would have. The approval of that run
 /// covers it.
-pub(crate) fn is_promised_rollback(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
-    let live = &observed.live;
-    let is_reverted = FailedStart::find(desired, live, &Roster::of(&desired.names, observed))
-        .is_some_and(|failed| failed.is_file_reverted() && failed.settings_to_keep().is_none());
+pub fn is_promised_rollback(plan: &Plan, desired: &Desired, live: &Live) -> bool {
+    let Some(journal) = live.journal.found() else { return false };
+    let Some(trial) = &journal.template_change.trial else { return false };
+    let Some(audit) = journal.unfinished().and_then(|run| run.audit.as_ref()) else { return false };
+    let was_changed_by_run =
+        |key: &ObjectKey| audit.changed.objects.names.contains(&Named::from(key).to_string());
     // The run would not have renewed a certificate, written a client's Secret or changed `tool.require_expect`.
     let is_undo = |action: &Action| match action {
         Action::Bind { .. } | Action::RequireExpect | Action::StopRequiringExpect { .. } => false,
         _ => obstacle(action).is_none(),
     };
-    is_reverted
-        && live.journal.found().is_some_and(|journal| journal.unfinished().is_some())
+    trial.is_reverted_by(&desired.stack_hash())
+        && settings_to_keep(trial, live).is_none()
+        && plan.changes.iter().all(|change| was_changed_by_run(&change.key))
         && plan.is_applicable()
         && !is_other_operation(plan)
         && !plan.grants().has_lasting_effect()

@@ -114,7 +114,7 @@ fn add_auxiliary_findings(
     let streamer = streamer::state(desired, live, now);
     status.continuous_backup = streamer.is_ready;
     status.add_attention(streamer.problem);
-    stored::add(status, live);
+    stored::add(status, desired, live);
     status.add_notes(streamer::gap_note(desired, live, now));
     status.add_attention(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)

@@ -8,6 +8,8 @@ use serde::Serialize;
 
 use super::ClusterStatus;
 use crate::{
+    desired::Desired,
+    plan::is_store_in_use,
     value::{command::Command, message::message},
     world::observed::{Live, Snapshots},
 };
@@ -23,7 +25,7 @@ pub struct StoredBackups {
 
 /// Reports backups that should be in the store, but are not. Does nothing unless a Job or the streamer has reported a
 /// success.
-pub fn add(status: &mut ClusterStatus, live: &Live) {
+pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live) {
     let Snapshots { found, unread, is_bucket_missing, effort, ancestry, .. } = &live.snapshots;
     // A healthy stack's status only says that the store was not checked. In an outage, the reason matters.
     if status.healthy != Some(true) || status.continuous_backup == Some(false) {
@@ -32,7 +34,8 @@ pub fn add(status: &mut ClusterStatus, live: &Live) {
     if status.last_backup.is_none() && status.continuous_backup != Some(true) {
         return;
     }
-    let checked = effort.is_some() && (unread.is_none() || *is_bucket_missing);
+    let checked =
+        is_store_in_use(desired, live) && effort.is_some() && (unread.is_none() || *is_bucket_missing);
     let stored = || found.iter().filter(|backup| backup.path.contains("://") && !backup.is_change_log_end());
     let newest_snapshot = stored().map(|snapshot| snapshot.saved_at).max();
     status.stored_backups = Some(StoredBackups { checked, newest_snapshot });
@@ -41,9 +44,11 @@ pub fn add(status: &mut ClusterStatus, live: &Live) {
     }
     let timelines =
         ancestry.timelines.iter().filter(|timeline| Some(timeline.cluster_id) == status.cluster_id);
-    let lacks_base =
-        timelines.max_by_key(|timeline| timeline.end).is_some_and(|newest| newest.typed.is_none());
-    if lacks_base || newest_snapshot.is_none() {
+    let newest_timeline = timelines.max_by_key(|timeline| timeline.end);
+    let lacks_base = newest_timeline.is_some_and(|newest| newest.typed.is_none());
+    let lacks_log =
+        status.continuous_backup == Some(true) && status.cluster_id.is_some() && newest_timeline.is_none();
+    if lacks_base || lacks_log || newest_snapshot.is_none() {
         status.continuous_backup = status.continuous_backup.map(|_| false);
     }
     let problem = if *is_bucket_missing {
@@ -52,6 +57,8 @@ pub fn add(status: &mut ClusterStatus, live: &Live) {
         "the bucket has no snapshot of this stack, so no backup can be restored. Find out what has deleted them"
     } else if lacks_base {
         "the change log has no base snapshot, so its writes cannot be restored. Find out what has deleted it"
+    } else if lacks_log {
+        "the bucket has no change log of this cluster, so only snapshots can be restored. Find out what has deleted it"
     } else {
         return;
     };

@@ -1,6 +1,13 @@
 //! Tests the plans that follow a run that was killed during a restart.
 
-use etcdctl_stack::world::observed::{Fetched, ResolvedIntent, Revision};
+use etcdctl_stack::{
+    plan::is_promised_rollback,
+    world::observed::{
+        Fetched, ResolvedIntent, Revision,
+        audit::{Audit, ChangedNames},
+        journal::RunRecord,
+    },
+};
 use serde_json::json;
 
 use crate::harness::{
@@ -64,4 +71,39 @@ fn refusal_of_a_hidden_hook_names_the_command_that_shows_it() {
         help.text().ends_with("`kubectl --namespace etcd-orders get statefulset orders --output yaml`"),
         "{help:?}"
     );
+}
+
+#[test]
+fn only_the_undoing_of_an_interrupted_run_counts_as_its_promised_rollback() {
+    let interrupted = || {
+        let mut world = World::applied(EDIT);
+        world.desired = stack("");
+        let objects = ["StatefulSet/orders".to_owned()].into_iter().collect();
+        let changed = ChangedNames { objects, ..ChangedNames::default() };
+        let audit = Some(Audit { kubernetes_user: None, commit: None, changed });
+        let trial = json!({
+            "previous_revision": "orders-1a",
+            "previous_stack": world.desired.stack_hash(),
+            "changes_version": false,
+            "changes_trust": false,
+        });
+        world.journal().run = Some(RunRecord { audit, ..run(ResolvedIntent::default(), None) });
+        world.journal().template_change.trial = serde_json::from_value(trial).unwrap();
+        world
+    };
+    let is_rollback =
+        |world: &World| is_promised_rollback(&world.applicable_plan(), &world.desired, &world.live);
+    assert!(is_rollback(&interrupted()));
+
+    let mut edited_again = interrupted();
+    edited_again.desired = stack("[etcd]\nlog_level = 'error'\n");
+    assert!(!is_rollback(&edited_again));
+
+    let mut with_drift = interrupted();
+    with_drift.delete(&with_drift.desired.names.client_service());
+    assert!(!is_rollback(&with_drift));
+
+    let mut finished = interrupted();
+    finished.journal().run.as_mut().unwrap().finished_at = Some(NOW);
+    assert!(!is_rollback(&finished));
 }

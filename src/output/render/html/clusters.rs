@@ -12,11 +12,10 @@ use crate::{
     output::render::{
         size,
         status::{
-            Fact, TITLES, cluster_facts, collect_problems, describe_fault_tolerance, health_label,
-            member_cells, next_step, state_name,
+            Fact, TITLES, cluster_facts, collect_problems, describe_fault_tolerance, describe_last_backup,
+            health_label, member_cells, next_step, state_name,
         },
         style::{PLAIN, count, verbatim},
-        when,
     },
     report::status::{ClusterStatus, MemberStatus, PendingState, State},
     value::{command::Target, message::Message},
@@ -111,7 +110,7 @@ fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Html {
 }
 
 fn last_backup_time(status: &ClusterStatus) -> String {
-    status.last_backup.map_or_else(|| "-".to_owned(), when)
+    describe_last_backup(status).unwrap_or_else(|| "-".to_owned())
 }
 
 /// Renders a usage gauge for the member whose database is closest to its quota.

@@ -108,3 +108,32 @@ fn soak_helm_rollback_reverts_a_rejected_flag_on_one_member() {
     load.stop();
     assert_eq!(load.verify(), Vec::<String>::new());
 }
+
+/// The upgrade's Job ends before the run would roll back by itself, as it does when Helm's timeout comes first.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_helms_own_rollback_of_an_interrupted_run_needs_no_second_approval() {
+    let place = place("shop");
+    review_and_upgrade(&place, &release("--set tool.require_expect=true"));
+    let before = template(&place);
+    let mut load = Load::start(&place);
+
+    let greedy = release("--set tool.require_expect=true --set-string resources.requests.cpu=640");
+    let plan = place.helm(&format!("template {greedy} | etcdctl-stack plan -")).expect(0);
+    std::thread::scope(|scope| {
+        scope.spawn(|| place.helm(&format!("upgrade {greedy} {}", approval_flag(&plan))));
+        wait_until("a member cannot be scheduled", 180, || {
+            let reasons = "jsonpath={.items[*].status.conditions[*].reason}";
+            place.kubectl(&["get", "pods", "-o", reasons]).stdout.contains("Unschedulable")
+        });
+        place.kubectl(&["delete", "jobs", "--all", "--cascade=foreground"]).expect(0);
+    });
+    assert_ne!(template(&place), before);
+
+    place.helm("rollback shop --timeout 10m").expect(0);
+    wait_for_jobs(&place);
+    assert_eq!(template(&place), before);
+    place.by_name("status", "--detailed-exitcode").expect(0);
+    load.stop();
+    assert_eq!(load.verify(), Vec::<String>::new());
+}

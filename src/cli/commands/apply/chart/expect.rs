@@ -16,7 +16,7 @@ use crate::{
     },
     clients::kubernetes::Error,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
-    plan::{Caller, Intent, rollback::is_promised_rollback},
+    plan::{Caller, Intent, is_promised_rollback},
     value::message::message,
 };
 
@@ -94,7 +94,7 @@ async fn wait_until_idle(
         // run finished.
         if !is_locked && !was_locked {
             let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-            let is_exempt = plan.is_empty() || is_promised_rollback(&plan, &desired, &observed);
+            let is_exempt = plan.is_empty() || is_promised_rollback(&plan, &desired, &observed.live);
             return Ok(Some(Idle {
                 exempt_plan: if is_exempt && !plan.once.is_waiting {
                     plan.digest.clone().map(|digest| digest.0)
