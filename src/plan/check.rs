@@ -142,7 +142,7 @@ fn check_placement_with_foreign_fields(
         recheck(merged, Constraints::PodTemplate).into_iter().partition(|(_, blocker)| blocker.is_some());
     if let Some((check, Some(mut blocker))) = failed.into_iter().next() {
         let fields = scheduling::removable_fields(foreign);
-        blocker.facts.extend(fields.iter().map(|field| Fact::new("remove", field.to_take_flag())));
+        blocker.add_facts(fields.iter().map(|field| Fact::new("remove", field.to_take_flag())));
         blocker.help = Some(FOREIGN_CONSTRAINT_HELP.into());
         results.push((check, Some(blocker)));
     }

@@ -191,6 +191,6 @@ fn refer_to_file(plan: &mut Draft, file: PlannedFile<'_>) {
     }
     for blocked in &mut plan.blocked {
         let place = blocked.key.as_ref().and_then(|key| file.checked.places.of(key));
-        blocked.facts.extend(place.map(|text| Fact::new("set at", text)));
+        blocked.add_facts(place.map(|text| Fact::new("set at", text)));
     }
 }

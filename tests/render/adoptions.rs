@@ -86,7 +86,7 @@ fn foreign_object_error_matches_the_example_in_the_docs() {
     let reason = "`Service/etcd-orders/orders` exists and does not belong to this stack: it is managed by \
                   `Helm`";
     let help = "adopt it, or choose another stack name or namespace";
-    let blocked = Blocked { facts, ..Blocked::because(Code::ForeignObject, reason, help) };
+    let blocked = Blocked { facts: facts.into(), ..Blocked::because(Code::ForeignObject, reason, help) };
     let text = rendered(&Draft { blocked: vec![blocked], ..worlds::unchanged() }, usual_view(), WIDE);
     let (from, to) = (text.find('✗').expect("a reason"), text.find("  plan::foreign").expect("its code"));
     assert!(include_str!("../../docs/other-tools.md").contains(&text[from..to]), "not in the docs:\n{text}");

@@ -127,7 +127,7 @@ pub fn conflict() -> Draft {
         code: "plan::conflict".into(),
         reason: "`spec.replicas` of `StatefulSet/etcd-orders/orders` was set by kubectl, not by this stack"
             .into(),
-        facts: vec![
+        facts: [
             fact("you want", "5"),
             fact("now", "4"),
             fact("set by", "kubectl (subresource scale), 2026-11-20 18:25:21 UTC"),
@@ -137,7 +137,8 @@ pub fn conflict() -> Draft {
             ),
             fact("take it", "--take 'StatefulSet/orders:spec.replicas@kubectl'"),
             fact("set at", "orders.toml:10:12"),
-        ],
+        ]
+        .into(),
         help: Some("set `members = 4` in orders.toml, or take it back".into()),
         key: None,
     };

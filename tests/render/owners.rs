@@ -21,7 +21,7 @@ fn conflict() -> Draft {
         fact("take it", "--take 'PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit'"),
     ];
     let blocked = Blocked {
-        facts,
+        facts: facts.into(),
         ..Blocked::because(
             Code::Conflict,
             "`spec.minAvailable` of `PodDisruptionBudget/etcd-orders/orders` was set by kubectl-edit, and \

@@ -277,7 +277,7 @@ pub fn without_help(code: &str, reason: impl Into<Message>) -> Blocked {
     Blocked {
         code: code.into(),
         reason: reason.into(),
-        facts: Vec::new(),
+        facts: Box::default(),
         help: None,
         key: None,
         contested: None,

@@ -187,7 +187,7 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Grants) -> Vec<Diagnostic> {
         plan.failed_reads.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {
         let error = Diagnostic::error(code, reason, help.as_ref().map(Help::message));
-        Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }
+        Diagnostic { facts: Some(facts.to_vec()), key: key.as_deref().map(str::to_owned), ..error }
     });
     let needs = missing.0.iter().map(|grant| {
         let flag = grant.flag();

@@ -27,7 +27,7 @@ pub struct Blocked {
     pub reason: Message,
     /// Labelled details that accompany the reason.
     #[serde(default)]
-    pub facts: Vec<Fact>,
+    pub facts: Box<[Fact]>,
     /// What the user can do.
     pub help: Option<Help>,
     /// The stack file key that causes the problem, such as `storage.size`.
@@ -88,7 +88,7 @@ impl Blocked {
     pub fn because(code: Code, reason: impl Into<Message>, help: impl Into<Help>) -> Self {
         let code = code.as_str().to_owned();
         let help = Some(help.into());
-        Blocked { code, reason: reason.into(), facts: Vec::new(), help, key: None, contested: None }
+        Blocked { code, reason: reason.into(), facts: Box::default(), help, key: None, contested: None }
     }
 
     /// Sets the stack file key that causes the problem.
@@ -98,6 +98,10 @@ impl Blocked {
 
     pub(crate) fn with_facts(self, facts: impl IntoIterator<Item = Fact>) -> Self {
         Blocked { facts: facts.into_iter().collect(), ..self }
+    }
+
+    pub(crate) fn add_facts(&mut self, facts: impl IntoIterator<Item = Fact>) {
+        self.facts = self.facts.iter().cloned().chain(facts).collect();
     }
 
     /// Joins the reason and its help into one line, for use as a warning.

@@ -110,7 +110,7 @@ fn client_that_switches_to_a_password_loses_its_named_certificates() {
 fn status_names_the_members_that_still_accept_a_revoked_client() {
     let mut world = after_removal(recorded(""));
     let says = |world: &World| {
-        world.report().attention.iter().map(|line| line.text().into()).collect::<Vec<String>>().concat()
+        world.report().attention.iter().map(|line| line.text()).collect::<Vec<String>>().concat()
     };
     let earlier = world.pods()[0].revision.clone();
     world.takes_template_up("orders-7d");
