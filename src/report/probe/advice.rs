@@ -18,7 +18,10 @@ use crate::{
         path_stage::PathStage,
         quantity::join_with_and,
     },
-    world::rules::policies::{is_client_blocked, is_dns_blocked},
+    world::{
+        observed::Members,
+        rules::policies::{is_client_blocked, is_dns_blocked},
+    },
 };
 
 /// If a member exited this recently, it might have been down when the probe tried to connect.
@@ -26,7 +29,10 @@ const RECENT_EXIT_WINDOW: SignedDuration = SignedDuration::from_secs(60);
 
 /// Returns the advice for a probe that has passed every stage. It only points to the application if nothing in the
 /// stack is known to make requests fail.
-pub(super) fn describe_step_after_passing(Probing { status, .. }: Probing<'_>, probed: &Probed) -> Message {
+pub(super) fn describe_step_after_passing(
+    Probing { status, observed, .. }: Probing<'_>,
+    probed: &Probed,
+) -> Message {
     let run_status = message!("run {status} for advice", status = Command::tool("status"));
     if !status.alarms.is_empty() {
         return message!(
@@ -41,11 +47,26 @@ pub(super) fn describe_step_after_passing(Probing { status, .. }: Probing<'_>, p
         );
     }
     let check_notes = if probed.notes.is_empty() { "" } else { "check the notes above, and then " };
-    format!(
+    message!(
         "if an application still fails, {check_notes}read its log. The probe tested one moment only, so repeat it \
          if the failures come and go. It did not test the application's own settings, requests or access to the \
-         mounted Secret"
-    ).into()
+         mounted Secret{comparison}",
+        check_notes,
+        comparison = describe_comparison(&observed.members).unwrap_or_default()
+    )
+}
+
+/// Returns a sentence on how to compare the members' data, if there are several members.
+fn describe_comparison(members: &Members) -> Option<Message> {
+    let Members::Read(etcd_state) = members else { return None };
+    let revision = etcd_state.statuses.values().flatten().map(|status| status.revision).min()?;
+    let compare = Command::tool("connect").syntax("-- etcdctl endpoint hashkv --rev").arg(revision);
+    (etcd_state.statuses.len() > 1).then(|| {
+        message!(
+            ". If reads return wrong values, {compare} prints a hash of each member's data, in the order of their names",
+            compare
+        )
+    })
 }
 
 /// Runs the remedy rules of `status` with the failed probe as extra evidence. Returns their advice only if it

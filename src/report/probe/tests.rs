@@ -396,6 +396,7 @@ fn slow_or_repeated_lookup_is_a_note_on_a_probe_that_passes() {
         let timed = RESPONSE.replacen('{', &format!("{{{timing},"), 1);
         let probed = diagnose_logs(&[RESPONSE, &timed, RESPONSE, RESPONSE]);
         assert!(probed.has_passed() && advice(&probed).contains("one moment only"));
+        assert!(advice(&probed).contains("etcdctl endpoint hashkv --rev"));
         assert_eq!(probed.notes.len(), usize::from(note.is_some()));
         assert!(all_notes(&probed).contains(note.unwrap_or_default()), "{:?}", probed.notes);
     }
