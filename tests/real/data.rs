@@ -8,6 +8,7 @@ pub mod encrypted;
 pub mod ending;
 pub mod failing_bucket;
 pub mod late;
+mod missing_backups;
 pub mod months;
 pub mod moving_in;
 pub mod recovered_access;

@@ -71,6 +71,17 @@ fn status_reports_frequent_elections_only_if_the_log_shows_that_they_are_recent(
 }
 
 #[test]
+fn member_that_keeps_losing_the_same_leader_is_named_instead_of_a_longer_election_timeout() {
+    let recent = Recent { elections: 1, leader_losses: 27, ..Recent::default() };
+    let warning =
+        status("etcd_server_leader_changes_seen_total 30\n", Some(recent)).attention.texts().concat();
+    assert!(
+        warning.contains("has lost its leader 27 times") && !warning.contains("election_timeout"),
+        "{warning}"
+    );
+}
+
+#[test]
 fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down() {
     let slow = histogram(TRIP, 10, 50, 0.2048) + &histogram(FSYNC, 900, 100, 0.016);
     let blamed = |world: World, more: &str| {

@@ -105,6 +105,13 @@ fn soak_missing_image_and_rejected_flag_and_repeated_crashes_are_rolled_back() {
     }
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_member_that_is_ready_but_refuses_every_client_is_rolled_back() {
+    let missing_list = format!("{}[etcd.extra_args]\nclient-crl-file = \"/nope\"\n", members(3));
+    is_rolled_back(&bootstrapped("refusing", 3), 3, &missing_list, "to answer", deleted_pod_comes_back);
+}
+
 fn members_that_crash_once_they_are_ready_are_rolled_back(place: &Place) {
     let before = template(place);
     let old_revision = place.get("statefulset", &place.name)["status"]["updateRevision"].take();
