@@ -66,7 +66,7 @@ impl EtcdState {
         (votes >= required_votes).then_some(id)
     }
 
-    /// Whether this member's data counts as corrupt. See [`Damage::blame`].
+    /// Whether this member's data counts as corrupt. See `Damage::blame`.
     pub fn is_corrupt(&self, id: Id) -> bool {
         self.blamed_alarms().iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
     }
