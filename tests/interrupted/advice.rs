@@ -484,6 +484,7 @@ fn paged(healthy: &Simulator, faults: &[Incident]) -> Result<End, String> {
     let lacks_node_and_secret = faults.contains(&Incident::Unmounted)
         && faults.iter().any(|fault| matches!(fault, Incident::NodeLost(_)));
     let most = 3 + usize::from(is_only_node || lacks_node_and_secret) + usize::from(has_foreign);
+    let had_sound_volume = has_sound_volume(&world);
     let mut person = OnCall {
         world,
         edits: BTreeMap::new(),
@@ -497,7 +498,7 @@ fn paged(healthy: &Simulator, faults: &[Incident]) -> Result<End, String> {
         let missing = left.iter().filter(|key| !has.keys.contains(key)).count();
         match end {
             End::Healthy(_) if missing > 0 => Err(format!("{missing} keys were lost")),
-            End::Healthy(_) if !has_sound_volume(&person.world) && faults.len() == 1 => {
+            End::Healthy(_) if had_sound_volume && !has_sound_volume(&person.world) => {
                 Err("every member has the wrong value".to_owned())
             }
             End::ChooseBackup

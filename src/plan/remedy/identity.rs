@@ -9,7 +9,9 @@
 
 use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, last_copy::RETAIN_PATCH};
 use crate::{
-    plan::{Code, Intent, Restore, data::backup_choice, model::context::PlanContext},
+    plan::{
+        Code, Intent, Restore, data::backup_choice, members::cluster_health, model::context::PlanContext,
+    },
     value::{
         command::Command,
         message::{Message, message},
@@ -29,6 +31,10 @@ pub fn advise_on_identity_mismatches(context: PlanContext<'_>) -> Option<Advice>
         return None;
     }
     advise_stopping_mismatched_pods(context, &mismatched).map(Advice::from).or_else(|| {
+        // The fallback would rebuild the members from a leader that may be damaged.
+        if cluster_health::is_damage_undecided(context.roster) {
+            return None;
+        }
         let (fallback, what_it_does) = plan_fallback_for_lost_volumes(context, &mismatched);
         if !fallback.plan.is_applicable() && may_wait_for_other_fault(context, &mismatched) {
             return None;

@@ -44,6 +44,8 @@ const RULES: &[Rule] = &[
     Plain(advise_restoring_missing_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     Conditional(advise_on_wrong_volumes),
+    // Any replacement that a later rule advises could copy the damage, or delete the only sound data.
+    Plain(|context, _| unless_restoring(context, || causes::advise_on_undecided_damage(context))),
     // Any later advice that starts the members would serve the older data.
     Plain(|context, plan| unless_restoring(context, || choices::choose_data_directory(context, plan))),
     // The advice to remove a finalizer would delete the last copy of the data.
@@ -76,8 +78,6 @@ const RULES: &[Rule] = &[
     Conditional(|context, _| nodes::advise_on_unschedulable_pods(context)),
     // An alarm for an unlisted member prevents the member removal that `advise_repair` would advise.
     Conditional(|context, _| causes::advise_on_inherited_alarm(context)),
-    // `advise_repair` would trust the name on the alarm.
-    Plain(|context, _| unless_restoring(context, || causes::advise_on_undecided_damage(context))),
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
     Plain(|context, _| causes::abort_stalled_snapshot(context)),
     // `advise_repair` would mistake a changed peer URL for a member that was removed.
