@@ -41,11 +41,10 @@ fn curl_logs_in_with_a_password_over_tls_and_writes_a_key() {
     place.apply(&[]);
     says(&log_in(&place, "sesame"), &["CommonName of client sending a request against gateway"]);
 
-    let pods = place.pods();
+    // The certificate with the user's name is revoked, for which the member restarts.
     place.write(&(members(1) + AUTH));
-    place.apply(&[]);
+    place.apply(&["--allow-delete", "Client/gateway", "--allow-downtime"]);
     place.is_settled(1);
-    assert_eq!(place.pods(), pods);
 
     says(&log_in(&place, "wrong"), &["authentication failed"]);
     let response = log_in(&place, "sesame").json();
