@@ -37,14 +37,14 @@ fn soak_dropping_auth_needs_a_token_but_the_rollback_of_the_upgrade_that_enabled
 fn soak_chart_job_revokes_a_renamed_client_and_an_uninstall_keeps_the_revocation() {
     let place = place("shop");
     let helm_with_client = |verb: &str, name: &str| {
-        let values = format!("tool.image={IMAGE},{ONE_MEMBER} --set 'tool.allow.delete[0]=Client/api'");
+        let values = format!("tool.image={IMAGE},{ONE_MEMBER}");
         let client = format!("tls.users[0].name={name},tls.users[0].secret=client");
         place.helm(&format!("{verb} shop {CHART} --set {values} --set '{client}' --timeout 10m")).expect(0);
         wait_for_jobs(&place);
     };
     let revoked = || place.get("configmap", "shop-etcd-revoked-clients")["data"]["serial-numbers"].take();
     helm_with_client("install", "api");
-    helm_with_client("upgrade", "api-2");
+    helm_with_client("upgrade --set 'tool.allow.delete[0]=Client/api'", "api-2");
     let serials = revoked();
     assert_eq!(serials.as_str().map(|text| text.lines().count()), Some(1));
 
