@@ -44,7 +44,7 @@ struct History {
     commits: Vec<Commit>,
     installs: usize,
     /// The change that each token was printed for.
-    printed: BTreeMap<String, String>,
+    printed: BTreeMap<String, BTreeSet<String>>,
     /// The tables whose operations have begun.
     begun: BTreeSet<String>,
     /// The UIDs of the PVCs that a begun table may delete.
@@ -141,16 +141,10 @@ impl History {
         }
     }
 
-    fn describe_change(&self, plan: &Plan) -> String {
-        let grants = plan.grants();
-        format!(
-            "{} {} {:?} {:?} {:?}",
-            self.installs,
-            self.head().label,
-            plan.once.operations,
-            grants.flags(),
-            self.deleted_uids(plan)
-        )
+    /// Returns the request, the allowances that it needs, and the UIDs of the PVCs that it deletes.
+    fn describe_change(&self, plan: &Plan) -> BTreeSet<String> {
+        let request = format!("{} {} {:?}", self.installs, self.head().label, plan.once.operations);
+        [request].into_iter().chain(plan.grants().flags()).chain(self.deleted_uids(plan)).collect()
     }
 
     fn deleted_uids(&self, plan: &Plan) -> Vec<String> {
@@ -188,8 +182,10 @@ impl History {
         }
         if !plan.once.operations.is_empty() {
             let token = parse_and_check("orders.toml", &self.head().text()).unwrap().once.token;
-            if self.printed.get(&token) != Some(&self.describe_change(&plan)) {
-                return Err(format!("`{token}` allows another change: {}", self.describe_change(&plan)));
+            // The plan may need less by now, if a PVC of an interrupted run has been deleted in the meantime.
+            let change = self.describe_change(&plan);
+            if !self.printed.get(&token).is_some_and(|printed| change.is_subset(printed)) {
+                return Err(format!("`{token}` allows another change: {change:?}"));
             }
             self.doomed.extend(self.deleted_uids(&plan));
         }
