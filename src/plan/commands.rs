@@ -101,7 +101,9 @@ fn add_allowances(command: &mut Command, Found { desired, observed, now }: Found
     }
     let plan = draft(desired, observed, intent, now);
     if !plan.is_applicable() {
-        if let Some(blocked) = plan.blocked.first().filter(|_| !intent.replace.is_empty()) {
+        if !intent.replace.is_empty()
+            && let Some(blocked) = plan.blocked.first()
+        {
             let note = format!("is blocked for now: {}", blocked.reason.text());
             *command = command.clone().with_allowances(Vec::new(), Some(note));
         }

@@ -41,7 +41,8 @@ impl<W: World> Run<'_, W> {
         // Once a pod is on a node, an error in its status is about a container, so its volumes are mounted.
         let needs_events = pod
             .is_none_or(|pod| pod.phase == Phase::Pending && (pod.node.is_none() || pod.problem.is_none()));
-        let events = if needs_events { self.world.events(ordinal).await } else { None }.unwrap_or_default();
+        let events =
+            if needs_events { self.world.events(ordinal).await.unwrap_or_default() } else { Vec::new() };
         let refusal = events.iter().find(|event| event.reason == Reason::FailedCreate);
         let refusal = refusal.map(|event| event.message.as_str());
         match Condition::of_pod(PodFacts {

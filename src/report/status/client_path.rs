@@ -132,7 +132,10 @@ fn service_failures(
         fields.find_map(|field| {
             let is_routing = field.path.starts_with("spec.selector")
                 || field.path.starts_with("spec.ports") && field.applied.is_some();
-            let manager = &field.by.as_ref().filter(|_| is_routing)?.manager;
+            if !is_routing {
+                return None;
+            }
+            let manager = &field.by.as_ref()?.manager;
             Some(format!("{manager} has changed `{}` of `{key}`, which {who}", field.path))
         })
     };

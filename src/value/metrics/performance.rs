@@ -146,10 +146,11 @@ impl Recent {
         let leaders_found = terms.len() as u64;
         terms.dedup();
         let terms = terms.len() as u64;
+        let starts = count("\"starting etcd server\"");
         Recent {
             // The first leader that a member finds after its start is not a change.
-            elections: terms.saturating_sub(count("\"starting etcd server\"")),
-            leader_losses: (leaders_found - terms).saturating_sub(count("\"starting etcd server\"")),
+            elections: terms.saturating_sub(starts),
+            leader_losses: (leaders_found - terms).saturating_sub(starts),
             stalled_writes: count("slow fdatasync"),
             is_partial: false,
         }

@@ -8,7 +8,6 @@
 
 use crate::{
     value::hook::program,
-    value::reason::Phase,
     world::observed::{Pod, StopHook},
 };
 
@@ -33,9 +32,5 @@ pub fn how_to_disarm(pod: &Pod) -> Option<Armed<'_>> {
 /// Like `how_to_disarm`, but returns `None` if the pod is not running or is already terminating, because stopping such a
 /// pod does not trigger its `preStop` hook.
 pub fn how_to_disarm_if_running(pod: &Pod) -> Option<Armed<'_>> {
-    if !pod.terminating && pod.phase == Phase::Running && pod.problem.is_none() {
-        how_to_disarm(pod)
-    } else {
-        None
-    }
+    if pod.is_running() { how_to_disarm(pod) } else { None }
 }

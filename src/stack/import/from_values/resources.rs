@@ -190,9 +190,13 @@ impl<'a> Objects<'a> {
 
 /// Finds the object that `reference` names by `kind` and `name`. The last match wins.
 fn resolve_reference<'a>(reference: &Value, from: &Resource, all: &Objects<'a>) -> Option<&'a InFile<Value>> {
-    let key = ["kind", "name"].map(|field| first_text_at_paths(reference, &[field]));
+    let kind = first_text_at_paths(reference, &["kind"]);
+    let name = first_text_at_paths(reference, &["name"]);
+    if name.is_empty() {
+        return None;
+    }
     let namespace = reference["namespace"].as_str().unwrap_or(&from.namespace);
-    let mut named = all.0.get(&key).filter(|_| !key[1].is_empty())?.iter().copied();
+    let mut named = all.0.get(&[kind, name])?.iter().copied();
     named.rfind(|object| are_equal_or_unset(&Resource::of(&object.content).namespace, namespace))
 }
 
