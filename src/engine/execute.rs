@@ -362,12 +362,15 @@ impl<'a, W: World> Run<'a, W> {
             if first_step_after_data_is_destroyed(plan) == Some(index) {
                 self.record_destroy().await?;
             }
+            if plan.step_that_applies(&self.names.revocation_list()) == Some(index) {
+                Box::pin(self.store_record(plan)).await?;
+            }
             self.execute_step(step, &stops_of_first_step(self.names, &plan.steps[index..])).await?;
             Box::pin(self.check_new_template_after_step(index + 1)).await?;
             if steps_until_restored_data_is_served(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;
             }
-            if store_record::ends_access(step, plan) {
+            if store_record::deletes_accounts(step, plan) {
                 Box::pin(self.store_record(plan)).await?;
             }
             *done = index + 1;

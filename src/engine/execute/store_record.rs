@@ -1,7 +1,7 @@
 //! Keeps the journal's part of the stack's record current, and stores the record beside the backups.
 //!
-//! A run stores the record at its end. It also does so as soon as a step has taken access away, because the run may be
-//! killed before its end, and the namespace lost after that.
+//! A run stores the record at its end. But it may be killed before its end, and the namespace lost after that. So it also
+//! stores the record before it writes the revocation list, and after it has deleted a user or role.
 
 use serde_json::json;
 
@@ -40,16 +40,15 @@ pub(super) fn merge_access(journal: &mut Journal, plan: &Plan) {
 }
 
 /// Whether the record has to be stored right after this step. A restore does not wait for that, because a repetition of
-/// the restore would take the same access away.
-pub(super) fn ends_access(step: &Step, plan: &Plan) -> bool {
-    let ends = |action: &Action| {
+/// the restore would delete the same accounts.
+pub(super) fn deletes_accounts(step: &Step, plan: &Plan) -> bool {
+    let deletes = |action: &Action| {
         matches!(
             action,
-            Action::RevokeCertificates { .. }
-                | Action::ChangeAuth { change: Change::DeleteUser { .. } | Change::DeleteRole { .. }, .. }
+            Action::ChangeAuth { change: Change::DeleteUser { .. } | Change::DeleteRole { .. }, .. }
         )
     };
-    plan.resolved_intent.restore.is_none() && step.actions.iter().any(ends)
+    plan.resolved_intent.restore.is_none() && step.actions.iter().any(deletes)
 }
 
 impl<W: World> Run<'_, W> {

@@ -93,10 +93,37 @@ fn access_that_has_ended_never_returns_and_no_client_is_locked_out_without_conse
     nothing_wrong(&wrong.collect::<Vec<_>>());
 }
 
+/// The run that records the revocation is killed before it stores the record, and the next run once the members have the
+/// list. The stack file then lists the client again, so only the record can keep its old certificate revoked.
+#[test]
+fn certificate_that_killed_runs_have_revoked_stays_revoked_after_a_recovery() -> Result<(), String> {
+    for is_during_recovery in [false, true] {
+        let mut history = History::with(Dice::with(0), Cas::Stored);
+        history.list_clients([("api", "client-old".to_owned())].into());
+        history.apply()?;
+        history.back_up();
+        if is_during_recovery {
+            history.lose_namespace();
+        }
+        history.list_clients(BTreeMap::new());
+        history.apply_until_after("record client certificates")?;
+        history.apply_until_after("apply ConfigMap/ns/orders-revoked-clients")?;
+        history.list_clients([("api", "client-new".to_owned())].into());
+        history.lose_namespace();
+        history.apply()?;
+        assert!(!history.accepts(&history.held[0].facts), "{:?}", history.events);
+    }
+    Ok(())
+}
+
 impl History {
     fn new(seed: usize) -> Self {
         let mut dice = Dice::with(seed);
         let cas = dice.one_of(&[Cas::Stored, Cas::Stored, Cas::ExportedOnTheFirstDay, Cas::New]).unwrap();
+        History::with(dice, cas)
+    }
+
+    fn with(dice: Dice, cas: Cas) -> Self {
         let key = age::pq::Identity::generate().to_public().to_string();
         let settings =
             if cas == Cas::Stored { INCLUDE_CAS.replace("KEY", &key) + AUTH } else { AUTH.to_owned() };
@@ -138,13 +165,19 @@ impl History {
     fn edit(&mut self) {
         let name = self.dice.one_of(&NAMES).unwrap();
         let other = self.dice.one_of(&NAMES).unwrap();
-        match self.clients.remove(name) {
-            None => drop(self.clients.insert(name, format!("client-{}", self.events.len()))),
-            Some(secret) if other != name && !self.clients.contains_key(other) => {
-                self.clients.insert(other, secret);
+        let mut clients = self.clients.clone();
+        match clients.remove(name) {
+            None => drop(clients.insert(name, format!("client-{}", self.events.len()))),
+            Some(secret) if other != name && !clients.contains_key(other) => {
+                clients.insert(other, secret);
             }
             Some(_) => {}
         }
+        self.list_clients(clients);
+    }
+
+    fn list_clients(&mut self, clients: BTreeMap<&'static str, String>) {
+        self.clients = clients;
         let entry = |(name, secret)| {
             format!(
                 "[[auth.users]]\nname = '{name}'\nroles = ['keys']\n[[tls.users]]\nname = '{name}'\nsecret = '{secret}'\n"
@@ -223,12 +256,30 @@ impl History {
     }
 
     fn apply_and_get_killed(&mut self) -> Result<(), String> {
+        self.apply_with_fault(|dice, calls| {
+            (dice.below(1 + calls.len()), dice.one_of(&[Fault::CrashBefore, Fault::CrashAfter]).unwrap())
+        })
+    }
+
+    /// Kills the run after its last call with this name.
+    fn apply_until_after(&mut self, name: &str) -> Result<(), String> {
+        self.apply_with_fault(|_, calls| {
+            let call = calls.iter().rposition(|call| call == name);
+            (call.unwrap_or_else(|| panic!("no `{name}` in {calls:?}")), Fault::CrashAfter)
+        })
+    }
+
+    /// `choose` gets the calls that an undisturbed run would make, and returns the index of one with its fault.
+    fn apply_with_fault(
+        &mut self,
+        choose: impl FnOnce(&mut Dice, &[String]) -> (usize, Fault),
+    ) -> Result<(), String> {
         let plan = self.plan()?;
         let whole = self.world.clone();
         whole.run(&plan);
-        let call = self.dice.below(1 + whole.calls() - self.world.calls());
-        let fault = self.dice.one_of(&[Fault::CrashBefore, Fault::CrashAfter]).unwrap();
-        self.events.push(format!("{fault:?} {:?}", whole.history().get(self.world.calls() + call)));
+        let calls = whole.history().split_off(self.world.calls());
+        let (call, fault) = choose(&mut self.dice, &calls);
+        self.events.push(format!("{fault:?} {:?}", calls.get(call)));
         self.world.fault(self.world.calls() + call, fault);
         self.run(&plan)?;
         self.world.state.borrow_mut().faults.clear();
