@@ -133,6 +133,22 @@ fn chart_conversion_keeps_client_and_peer_tls_settings() {
 }
 
 #[test]
+fn unused_file_name_of_a_certificate_is_listed_with_the_true_reason() {
+    for (mut peer, reason) in [
+        (json!({ "secureTransport": true }), "has no effect without `auth.peer.existingSecret`"),
+        (json!({ "existingSecret": "peers" }), "has no effect without `auth.peer.secureTransport`"),
+        (
+            json!({ "existingSecret": "peers", "secureTransport": true, "useAutoTLS": true }),
+            "`auth.peer.useAutoTLS` overrides it",
+        ),
+    ] {
+        peer["certFilename"] = json!("peer.pem");
+        let text = stack_file("bitnami/etcd", &json!({ "auth": { "peer": peer } }));
+        assert!(text.contains(&format!("auth.peer.certFilename: {reason}")), "{text}");
+    }
+}
+
+#[test]
 fn chart_conversion_keeps_different_file_names_for_client_and_peer_certificates() {
     let side = |secret: &str, certificate: &str| {
         json!({

@@ -79,23 +79,22 @@ fn convert_existing_certificates(values: &mut Transfer, side: &str, source: Cert
     let path = |name: &str| format!("auth.{side}.{name}");
     let files = [("caFilename", "ca.crt"), ("certFilename", "cert.pem"), ("certKeyFilename", "key.pem")];
     let secret = values.take(&path("existingSecret"));
-    if secret.is_none() || source != Certificates::FromSecret {
+    let why_unused = match source {
+        _ if secret.is_none() => format!("has no effect without `{}`", path("existingSecret")),
+        Certificates::Unused => format!("has no effect without `{}`", path("secureTransport")),
+        _ => format!("`{}` overrides it, so the stack issues its own certificates", path("useAutoTLS")),
+    };
+    if secret.is_some() && source != Certificates::FromSecret {
+        values.report_not_carried_over(&path("existingSecret"), &why_unused);
+    }
+    let Some(secret) = secret.filter(|_| source == Certificates::FromSecret) else {
         for (name, _) in files {
             if values.take_non_default(&path(name)).is_some() {
-                report_no_effect(values, &path(name), &path("existingSecret"));
+                values.report_not_carried_over(&path(name), &why_unused);
             }
         }
-    }
-    let Some(secret) = secret else { return false };
-    if source == Certificates::Unused {
-        report_no_effect(values, &path("existingSecret"), &path("secureTransport"));
         return false;
-    }
-    if source == Certificates::SelfSigned {
-        let why = format!("`{}` overrides it, so the stack issues its own certificates", path("useAutoTLS"));
-        values.report_not_carried_over(&path("existingSecret"), &why);
-        return false;
-    }
+    };
     let [ca, cert, key] =
         files.map(|(name, default)| values.take(&path(name)).map_or(default.into(), |file| text(&file)));
     let from = path("existingSecret");
