@@ -59,16 +59,31 @@ impl Planned {
     }
 }
 
+/// Whether a status checks that the backups are still in the store. Providers charge for each listing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum StoreCheck {
+    /// List the store.
+    List,
+    /// Report that the store was not checked, unless the plan has listed it.
+    Skip,
+}
+
 /// Reads the additional data that `status` needs. Planning skips these reads if there are no changes.
 ///
 /// # Errors
 ///
 /// Fails only if the API server cannot be queried at all.
-pub async fn read_for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
+pub async fn read_for_status(
+    reader: &Reader,
+    planned: &mut Planned,
+    store: StoreCheck,
+) -> Result<(), kubernetes::Error> {
     let Planned { desired, observed, .. } = planned;
     let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
-    survey.read(reads::for_status(desired, observed), desired, observed).await?;
+    let mut due = reads::for_status(desired, observed);
+    due.retain(|read| *read != Read::Snapshots || store == StoreCheck::List);
+    survey.read(due, desired, observed).await?;
     survey.read(reads::for_status_after_nodes(desired, &observed.live), desired, observed).await?;
     if let Members::Read(etcd_state) = &mut observed.members {
         metrics::add_recent_log_findings(reader, &desired.names, etcd_state).await;

@@ -23,7 +23,7 @@ use crate::{
     clients::kubernetes,
     engine::{
         handle::Handle,
-        observe::{Planned, read_for_status},
+        observe::{Planned, StoreCheck, read_for_status},
         stack_file::StackFile,
     },
     output::render,
@@ -124,10 +124,11 @@ async fn report_single_stack(
     let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
     let mut signals = Signals::listen();
     let redraws = arguments.watch && output.redraws && arguments.format() == Format::Text;
+    let store = if arguments.watch { StoreCheck::Skip } else { StoreCheck::List };
     let mut screen = String::new();
     let look = async {
         loop {
-            let planned = plan_for_status(&loaded, &cluster).await;
+            let planned = plan_for_status(&loaded, &cluster, store).await;
             let output = output.clone().resized();
             if redraws {
                 screen = match planned {
@@ -167,9 +168,13 @@ async fn report_single_stack(
 }
 
 /// Plans the stack and fetches the additional data that `status` needs.
-pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
+pub async fn plan_for_status(
+    loaded: &StackFile,
+    cluster: &Handle,
+    store: StoreCheck,
+) -> Result<Planned, kubernetes::Error> {
     let mut planned = cluster.preview(loaded, &Intent::default(), &Caller::default()).await?;
-    read_for_status(&cluster.reader(), &mut planned).await?;
+    read_for_status(&cluster.reader(), &mut planned, store).await?;
     Ok(planned)
 }
 
@@ -195,7 +200,8 @@ type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), Message>;
 pub async fn read_entry_status(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.message())?;
-    let planned = plan_for_status(loaded, &cluster).await.map_err(|error| error.message())?;
+    let planned =
+        plan_for_status(loaded, &cluster, StoreCheck::List).await.map_err(|error| error.message())?;
     Ok((status_of(loaded, &planned, global, cluster.now()), metric_samples(&planned, cluster.now())))
 }
 

@@ -16,7 +16,7 @@ use crate::{
         Desired,
         probe::{self, Sender},
     },
-    engine::{handle::Handle, stack_file::StackFile},
+    engine::{handle::Handle, observe::StoreCheck, stack_file::StackFile},
     output::render,
     report::probe::{
         Attempt, Probing, diagnose_attempts, notes, reason_to_skip_probe, secret_mount_refusal,
@@ -42,7 +42,7 @@ pub async fn probe_from_namespace(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster_for(loaded).await.map_err(|error| output.report_cluster_error(&error))?;
-    let planned = &status::plan_for_status(loaded, &cluster)
+    let planned = &status::plan_for_status(loaded, &cluster, StoreCheck::Skip)
         .await
         .map_err(|error| output.report_cluster_error(&error))?;
     let first_read_at = Instant::now();
@@ -92,7 +92,7 @@ pub async fn probe_from_namespace(
     };
     let attempts: Vec<Attempt> = targets.into_iter().map(attempt).collect();
     // The pod may have run for half a minute. Read the status again, so that the advice is up to date.
-    let planned = &status::plan_for_status(loaded, &cluster)
+    let planned = &status::plan_for_status(loaded, &cluster, StoreCheck::Skip)
         .await
         .map_err(|error| output.report_cluster_error(&error))?;
     let status = &status::status_of(loaded, planned, global, output.now());
