@@ -41,6 +41,20 @@ pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
     })
 }
 
+/// Opens a port-forward to a member's client port at once, so that it does not have to wait for the list of pods.
+/// Returns a dialer that hands out this port-forward first. Returns `None` inside the pod network.
+pub fn dial_early(reader: &Reader, names: &Names, ordinal: usize) -> Option<etcd::Dial> {
+    if reader.has_direct_pod_access() {
+        return None;
+    }
+    let dial = dial(reader, names.pod(ordinal), names.ports.client);
+    let first = Mutex::new(Some(tokio::spawn(dial())));
+    Some(Arc::new(move || match first.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        Some(opening) => async { opening.await? }.boxed(),
+        None => dial(),
+    }))
+}
+
 /// Direct connections need a timeout, because the IP address of a deleted pod does not respond at all.
 const DIRECT_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
 
@@ -94,10 +108,23 @@ pub fn client(
     pod: &Pod,
     operator: &Operator,
 ) -> Result<etcd::Client, etcd::Error> {
+    client_with_early_dial(reader, names, ordinal, pod, operator, None)
+}
+
+/// Like [`client`], but uses the result of [`dial_early`] if the pod listens on that port.
+pub(crate) fn client_with_early_dial(
+    reader: &Reader,
+    names: &Names,
+    ordinal: usize,
+    pod: &Pod,
+    operator: &Operator,
+    early: Option<etcd::Dial>,
+) -> Result<etcd::Client, etcd::Error> {
     let endpoint_of = |member: usize| {
         (names.client_host(member), dial_member(reader, names, member, pod, client_port(names, pod)))
     };
     let (host, dial) = endpoint_of(ordinal);
+    let dial = early.filter(|_| client_port(names, pod) == names.ports.client).unwrap_or(dial);
     match &operator.credentials {
         _ if pod.plain.contains(&Side::Client) => {
             let others = (0..ORDINALS).filter(|member| *member != ordinal).map(endpoint_of);

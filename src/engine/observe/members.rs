@@ -18,11 +18,13 @@ use crate::{
         member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
         version::Version,
     },
-    world::observed::{
-        Damage, EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod,
-        each_once,
+    world::{
+        observed::{
+            Damage, EtcdState, Fetched, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed,
+            Pod, each_once,
+        },
+        rules::damage::{self, Responder},
     },
-    world::rules::damage::{self, Responder},
 };
 
 /// The etcd clients, keyed by member name.
@@ -121,6 +123,9 @@ pub async fn query_client_ports(
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
     journal: impl Future<Output = Option<Journal>>,
 ) -> ClientResponses {
+    let running = if desired.stack.hibernate { 0 } else { desired.stack.members.into() };
+    let early =
+        Vec::from_iter((0..running).map(|ordinal| tunnel::dial_early(reader, &desired.names, ordinal)));
     let pods = pods.shared();
     let found = pods.clone().map(|pods| pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default());
     let operator = read_operator_login(reader, &desired.names, found).await;
@@ -144,7 +149,8 @@ pub async fn query_client_ports(
     let known = pods.iter().filter_map(|pod| Some((desired.names.ordinal_named(&pod.name)?, pod)));
     let known: Vec<(usize, &Pod)> = known.collect();
     let client = |(ordinal, pod): &(usize, &Pod)| {
-        (*ordinal, tunnel::client(reader, &desired.names, *ordinal, pod, &operator))
+        let early = early.get(*ordinal).cloned().flatten();
+        (*ordinal, tunnel::client_with_early_dial(reader, &desired.names, *ordinal, pod, &operator, early))
     };
     let clients: Vec<_> = known.iter().map(client).collect();
     let ask_all = || join_all(clients.iter().map(|(ordinal, client)| query_member(*ordinal, client)));
