@@ -9,10 +9,10 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
-    value::reason::{Phase, Reason},
     value::{
         command::Command,
         message::{Message, message},
+        reason::{Phase, Reason},
     },
     world::{
         observed::{Clue, Lookup, Pod, Pvc},
@@ -71,27 +71,20 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
         let (pod, evidence) = join(self.world.pod(ordinal), self.world.evidence(ordinal, id)).await;
-        let mut details = Vec::new();
-        match &pod {
-            Lookup::Found(pod) => {
-                details.extend(pod_details(pod));
-                if let Some(node) = &pod.node
-                    && self.world.node(node).await.found().is_some_and(|node| !node.ready)
-                {
-                    let condition = Condition::OnNotReadyNode { node, is_deleted: pod.terminating };
-                    details.push(format!("pod {name} {condition}"));
-                }
-                if pod.problem.is_none()
-                    && let Err(failure) = self.world.status(ordinal).await
-                {
-                    details.push(format!("etcd on {name}: {failure}"));
-                }
-            }
-            Lookup::Absent => details.push(format!("pod {name} does not exist")),
-            Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
+        let mut details = vec![format!("pod {name}: {}", self.summarize_pod(ordinal).await)];
+        if let Some(pod) = pod.found().filter(|pod| pod.is_running())
+            && let Err(failure) = self.world.status(ordinal).await
+        {
+            let node = pod.node.as_ref().map_or_default(|node| format!(" ({node})"));
+            details.push(format!("etcd on {name}{node}: {failure}"));
         }
         let pvc = self.world.pvc(ordinal).await;
         details.extend(pvc.found().and_then(describe_pvc_problem));
+        details.extend(
+            pod.found()
+                .and_then(|pod| pod.problem.as_ref()?.said())
+                .map(|said| format!("last log message: {said}")),
+        );
         let mut details = Vec::from_iter(details.into_iter().map(Message::from));
         details.extend(pod.found().and_then(|pod| previous_log_hint(&self.names.namespace, pod)));
         details.extend(Hold::blocking_deletion(pod.found(), pvc.found()).map(|hold| {
@@ -184,35 +177,9 @@ fn describe_phase(pod: &Pod) -> String {
     let state = if pod.terminating { "Terminating".to_owned() } else { pod.phase.to_string() };
     match pod.restarts {
         0 => state,
-        count => format!("{state}, {}", describe_restarts(count)),
+        1 => format!("{state}, restarted once"),
+        count => format!("{state}, restarted {count} times"),
     }
-}
-
-fn describe_restarts(restarts: i32) -> String {
-    match restarts {
-        1 => "restarted once".to_owned(),
-        count => format!("restarted {count} times"),
-    }
-}
-
-/// Describes a pod in one line, followed by lines for its last log message and the meaning of its error, if known.
-fn pod_details(pod: &Pod) -> Vec<String> {
-    let node = pod.node.as_ref().map_or_default(|node| format!(" on {node}"));
-    let subject = format!("pod {}{node}", pod.name);
-    let Some(problem) = &pod.problem else {
-        let ready = if pod.ready { "Ready" } else { "not Ready" };
-        return vec![format!("{subject}: {}, {ready}", describe_phase(pod))];
-    };
-    let mut lines = Vec::new();
-    lines.push(match problem.exit_code {
-        Some(code) => {
-            format!("{subject}: {}, exit code {code}, {}", problem.reason, describe_restarts(pod.restarts))
-        }
-        None => format!("{subject}: {}: {}", problem.reason, problem.essence()),
-    });
-    lines.extend(problem.said().map(|said| format!("last log message: {said}")));
-    lines.extend(problem.meaning().map(|meaning| format!("meaning: {meaning}")));
-    lines
 }
 
 /// Suggests the command that prints the previous container's log, if the pod's status does not show why etcd exits.
@@ -256,21 +223,16 @@ mod tests {
     }
 
     #[test]
-    fn crashed_pod_shows_exit_code_last_log_message_and_explanation() {
+    fn crashed_pod_shows_its_condition_and_last_log_message() {
         let log = "invalid value \"many\" for flag -max-txn-ops: parse error\nUsage:\n\n  etcd [flags]";
+        let fake = Fake::of(1);
+        fake.state().pods.insert(0, crashed_pod("CrashLoopBackOff", Some(2), Some(log)));
+        let details = fake.run(async |run| run.diagnose_member(0).await);
         assert_eq!(
-            pod_details(&crashed_pod("CrashLoopBackOff", Some(2), Some(log))),
+            Vec::from_iter(details.iter().map(Message::text)),
             [
-                "pod orders-0 on node-1: CrashLoopBackOff, exit code 2, restarted 3 times",
+                "pod orders-0: exit code 2: etcd rejected its flags: check `[etcd]`",
                 "last log message: invalid value \"many\" for flag -max-txn-ops: parse error",
-                "meaning: etcd rejected its flags: check `[etcd]`",
-            ]
-        );
-        assert_eq!(
-            pod_details(&crashed_pod("OOMKilled", Some(137), None)),
-            [
-                "pod orders-0 on node-1: OOMKilled, exit code 137, restarted 3 times",
-                "meaning: it needs more memory than `resources.limits` allows",
             ]
         );
     }
@@ -302,7 +264,7 @@ mod tests {
 
     #[test]
     fn pod_without_errors_shows_its_phase_and_restart_count() {
-        assert_eq!(pod_details(&pod()), ["pod orders-0 on node-1: Running, restarted 3 times, not Ready"]);
+        assert_eq!(describe_phase(&pod()), "Running, restarted 3 times");
         let terminating_pod = Pod { terminating: true, restarts: 0, ..pod() };
         assert_eq!(describe_phase(&terminating_pod), "Terminating");
     }

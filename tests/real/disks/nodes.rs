@@ -44,7 +44,8 @@ fn returns_after_its_node_is_lost(place: &Place, load: &Load, member: &str) {
 
     // The new pod cannot have the disk as long as the lost node might still be using it.
     place.kubectl(&["delete", "pod", member, "--force", "--grace-period=0"]).expect(0);
-    place.sees(&["FailedAttachVolume"]);
+    place.sees(&["FailedAttachVolume", "attached to another node"]);
+    assert!(place.status()["last_resort"].is_null(), "the member has its data, and only has to wait");
 
     let taint = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
     let untaint = Finally(|| drop(kubectl(&["taint", "node", &node, &format!("{taint}-")])));
