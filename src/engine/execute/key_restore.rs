@@ -9,6 +9,7 @@
 
 use super::{
     Halt, Run, World,
+    save_snapshot::Senders,
     until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
@@ -142,7 +143,8 @@ impl<W: World> Run<'_, W> {
     /// Picks the member to send requests to. Prefers a healthy follower, because the leader is busiest, and falls
     /// back to the leader or any voter that responds.
     async fn pick_request_target(&mut self) -> Result<usize, Halt> {
-        match self.voters_to_snapshot().await?.first() {
+        let (Senders::Any(ordinals) | Senders::Each(ordinals)) = self.find_senders().await?;
+        match ordinals.first() {
             Some(via) => Ok(*via),
             None => self.find_responsive_voter().await,
         }

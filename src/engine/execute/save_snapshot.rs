@@ -5,7 +5,7 @@
 //! `orders-2` has applied 701, both files are kept, and the journal records the snapshot of `orders-2`.
 
 use super::{
-    Failure, Halt, Run, World,
+    Halt, Run, World,
     until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
@@ -17,29 +17,27 @@ use crate::{
     },
 };
 
+/// The voters to ask for a snapshot, by ordinal.
+pub(super) enum Senders {
+    /// Any of these healthy voters will do. The leader comes last.
+    Any(Vec<usize>),
+    /// The voters' data differs and no majority agrees, so any of these voters may have the only sound copy.
+    Each(Vec<usize>),
+}
+
 impl<W: World> Run<'_, W> {
     /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough, so
     /// this always saves a new snapshot.
-    ///
-    /// If the voters' data differs and no majority agrees, any voter may have the only sound copy, so each is saved.
     pub(super) async fn save_and_record_snapshot(&mut self) -> Result<(), Halt> {
-        let membership = self.wait_for_member_list().await?;
-        let alarms = self.retry_transient_failures(SECOND, async |run| {
-            Ok(run.read_active_alarms().await.map_err(Failure::NotNow))
-        });
-        let alarms = alarms.await?;
-        if self.find_damage(&membership, &alarms).await == Damage::Undecided {
-            let statuses = self.read_statuses(&self.voter_ordinals(&membership)).await;
-            return self
-                .save_survivor_snapshots(&Vec::from_iter(statuses.iter().map(|(ordinal, _)| *ordinal)))
-                .await;
-        }
-        let saved = self.save_from_healthy_voter().await?;
-        (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
-        if let Some(run) = &mut self.journal.run {
-            run.snapshot = Some(saved);
-        }
-        self.write_journal().await
+        let saved =
+            self.poll_until_done(Deadline::Refusals, SECOND, async |run| match run.find_senders().await? {
+                Senders::Any(ordinals) => run.save_from_one_of(&ordinals).await,
+                Senders::Each(ordinals) if ordinals.is_empty() => {
+                    Ok(Probe::NotYet("no voter answers".to_owned()))
+                }
+                Senders::Each(ordinals) => run.save_survivor_snapshots(&ordinals).await.map(Probe::Done),
+            });
+        saved.await?.or_halt(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
     /// Saves a snapshot of each surviving voter, and records the snapshot with the most applied entries.
@@ -61,51 +59,53 @@ impl<W: World> Run<'_, W> {
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
             by_survivor.push((status, saved));
         }
-        if let (Some(run), Some(saved)) = (&mut self.journal.run, snapshots::newest(by_survivor)) {
+        self.record_snapshot(snapshots::newest(by_survivor)).await
+    }
+
+    /// Tries each voter in turn until one sends a snapshot that a quorum confirms, and records that snapshot.
+    async fn save_from_one_of(&mut self, ordinals: &[usize]) -> Result<Probe<(), String>, Halt> {
+        let mut reason = "no voter is healthy".to_owned();
+        for &via in ordinals {
+            self.report_waiting_for(format!("{} to send a snapshot", self.names.member(via)));
+            let sent =
+                self.run_with_progress(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?;
+            match halt_unless_retryable(sent)? {
+                Retryable::Succeeded(saved) => {
+                    (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
+                    return self.record_snapshot(Some(saved)).await.map(Probe::Done);
+                }
+                Retryable::TryAgain(failed) if failed == reason => {}
+                Retryable::TryAgain(failed) => {
+                    self.note(failed.clone());
+                    reason = failed;
+                }
+            }
+        }
+        Ok(Probe::NotYet(reason))
+    }
+
+    async fn record_snapshot(&mut self, saved: Option<Snapshot>) -> Result<(), Halt> {
+        if let (Some(run), Some(saved)) = (&mut self.journal.run, saved) {
             run.snapshot = Some(saved);
         }
         self.write_journal().await
     }
 
-    /// Tries each healthy voter in turn until one sends a snapshot that a quorum confirms. If they all fail with
-    /// transient errors, retries for a while.
-    async fn save_from_healthy_voter(&mut self) -> Result<Snapshot, Halt> {
-        let saved = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
-            let mut reason = "no voter is healthy".to_owned();
-            for via in run.voters_to_snapshot().await? {
-                run.report_waiting_for(format!("{} to send a snapshot", run.names.member(via)));
-                let sent = run
-                    .run_with_progress(async |world| world.snapshot(via, Confirmed::ByQuorum).await)
-                    .await?;
-                match halt_unless_retryable(sent)? {
-                    Retryable::Succeeded(saved) => return Ok(Probe::Done(saved)),
-                    Retryable::TryAgain(failed) if failed == reason => {}
-                    Retryable::TryAgain(failed) => {
-                        run.note(failed.clone());
-                        reason = failed;
-                    }
-                }
-            }
-            Ok(Probe::NotYet(reason))
-        });
-        saved.await?.or_halt(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
-    }
-
-    /// Returns the ordinals of the healthy voters to ask for a snapshot, with the leader last. Returns an empty list
-    /// if the alarms cannot be read, because we then cannot tell whose data is corrupt.
-    pub(super) async fn voters_to_snapshot(&mut self) -> Result<Vec<usize>, Halt> {
+    /// Finds no sender if the alarms cannot be read, because we then cannot tell whose data is corrupt.
+    pub(super) async fn find_senders(&mut self) -> Result<Senders, Halt> {
         let membership = self.wait_for_member_list().await?;
-        let Some(via) = self.answered else { return Ok(Vec::new()) };
-        let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
-        let alarms =
-            self.find_damage(&membership, &alarms).await.blame(&alarms, |id| membership.contains(id));
-        let mut voters = Vec::new();
-        for ordinal in self.voter_ordinals(&membership) {
-            let Ok(status) = self.world.status(ordinal).await else { continue };
-            voters.push(Candidate { ordinal, name: self.names.member(ordinal), status: Ok(status) });
+        let Ok(alarms) = self.read_active_alarms().await else { return Ok(Senders::Any(Vec::new())) };
+        let statuses = self.read_statuses(&self.voter_ordinals(&membership)).await.into_iter();
+        let damage = self.find_damage(&membership, &alarms).await;
+        if damage == Damage::Undecided {
+            return Ok(Senders::Each(statuses.map(|(ordinal, _)| ordinal).collect()));
         }
-        Ok(snapshots::rank_snapshot_sources(&voters, Some(membership.cluster_id), &alarms)
-            .unwrap_or_default())
+        let candidate =
+            |(ordinal, status)| Candidate { ordinal, name: self.names.member(ordinal), status: Ok(status) };
+        let voters = Vec::from_iter(statuses.map(candidate));
+        let alarms = damage.blame(&alarms, |id| membership.contains(id));
+        let ranked = snapshots::rank_snapshot_sources(&voters, Some(membership.cluster_id), &alarms);
+        Ok(Senders::Any(ranked.unwrap_or_default()))
     }
 }
 
