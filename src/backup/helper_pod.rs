@@ -6,10 +6,10 @@ use super::{error::Error, snapshot};
 use crate::{
     clients::{etcd, input, kubernetes::Reader, tunnel},
     desired::{PROGRESS_PORT, RECEIVER},
-    value::reason::Reason,
     value::{
         limit,
         object::{Object, ObjectKey},
+        reason::Reason,
         transfer::Transfer,
     },
     world::{

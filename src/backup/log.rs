@@ -34,7 +34,6 @@ pub mod upkeep;
 #[cfg(test)]
 mod tests;
 
-use crate::value::snapshot_name::stack_of_snapshot;
 use std::fmt;
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
@@ -44,7 +43,11 @@ use super::{
     bucket::{self, Bucket, plain_name},
     snapshot::{self, StoredSnapshot},
 };
-use crate::{stack::Address, value::point::format_utc_seconds, world::observed::ancestry::Choice};
+use crate::{
+    stack::Address,
+    value::{point::format_utc_seconds, snapshot_name::stack_of_snapshot},
+    world::observed::ancestry::Choice,
+};
 use catalog::Catalog;
 use names::{SegmentName, TimelineName, hour_dir_name};
 use notes::Note;

@@ -22,8 +22,10 @@ use crate::{
         member::{Alarm, Role},
         policy_delay::may_be_filtered,
     },
-    world::rules::damage::{self, Responder},
-    world::rules::snapshots::{self, Candidate},
+    world::rules::{
+        damage::{self, Responder},
+        snapshots::{self, Candidate},
+    },
 };
 
 /// Members of a cluster, by their URLs.

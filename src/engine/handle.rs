@@ -22,8 +22,11 @@ use super::{
 use crate::{
     backup::snapshot,
     clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, ResponseCache, Writer},
-    plan::move_in::{Stage, Unfinished},
-    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode, once},
+    plan::{
+        Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode,
+        move_in::{Stage, Unfinished},
+        once,
+    },
     stack::{Cloud, Stack},
     world::observed::Journal,
 };

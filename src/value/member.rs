@@ -222,15 +222,6 @@ pub struct DataHash {
     pub compacted: i64,
 }
 
-/// Describes the problem in a member's status, as a phrase to follow the member's name. Returns `None` if the member is
-/// healthy.
-///
-/// `leader` is the leader that the other members report. `due` is the Raft index that the member must have applied: see
-/// [`Membership::lags`].
-pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, due: u64) -> Option<String> {
-    MemberProblem::from_status(status, membership, id, leader, due).as_ref().map(MemberProblem::to_string)
-}
-
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Alarm {

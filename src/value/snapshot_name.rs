@@ -1,7 +1,6 @@
 //! The extensions that say how a snapshot is stored: `NAME.db[.zst][.age]`.
 
-use super::member::Id;
-use super::recipient::ENCRYPTED;
+use super::{member::Id, recipient::ENCRYPTED};
 
 const COMPRESSED: &str = ".zst";
 

@@ -15,13 +15,11 @@ use thiserror::Error;
 use tokio::time::error::Elapsed;
 use tonic::{Code, ConnectError, Status, TimeoutExpired};
 
-use crate::{
-    value::unreached::Unreached,
-    value::{
-        access::REFUSED,
-        limit::{self, Exceeded},
-        message::{Message, message},
-    },
+use crate::value::{
+    access::REFUSED,
+    limit::{self, Exceeded},
+    message::{Message, message},
+    unreached::Unreached,
 };
 
 /// etcd's error message when auth is enabled and the client has neither a certificate nor a password.

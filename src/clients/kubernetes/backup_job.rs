@@ -6,10 +6,10 @@ use serde_json::Value;
 use super::{Reader, parse::metadata_field, path, secret};
 use crate::{
     desired::{Names, job_pod_labels},
-    value::reason::Reason,
     value::{
         backup_problem::BackupProblem,
         object::{Kind, Object, ObjectKey, items},
+        reason::{Phase, Reason},
     },
     world::observed::{FailedJob, Jobs},
 };
@@ -46,7 +46,7 @@ impl Reader {
 fn may_wait_for_volumes(pod: &Object) -> bool {
     let status = &pod.body["status"];
     let is_untouched = |container: &Value| Reason::of(&container["state"]["waiting"]).is_normal_start();
-    status["phase"] == "Pending"
+    Phase::of(status) == Phase::Pending
         && items(&status["initContainerStatuses"])
             .chain(items(&status["containerStatuses"]))
             .all(is_untouched)

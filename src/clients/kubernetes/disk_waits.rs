@@ -4,7 +4,10 @@ use futures::future::{join, join_all};
 
 use super::{Reader, parse::metadata_field, path, secret};
 use crate::{
-    value::object::{Kind, Object, ObjectKey, items},
+    value::{
+        object::{Kind, Object, ObjectKey, items},
+        reason::Phase,
+    },
     world::observed::Event,
 };
 
@@ -19,7 +22,7 @@ impl Reader {
 
     async fn unbound_pvc_events(&self, key: ObjectKey) -> Vec<Event> {
         let Ok(Some(pvc)) = self.get(&key).await else { return Vec::new() };
-        if pvc["status"]["phase"] == "Bound" {
+        if Phase::of(&pvc["status"]) == Phase::Bound {
             return Vec::new();
         }
         let events = self.events(&key, metadata_field(&pvc, "uid")).await;

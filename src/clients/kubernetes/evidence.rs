@@ -15,7 +15,6 @@ use super::{
 };
 use crate::{
     desired::Names,
-    value::reason::{Phase, Reason},
     value::{
         command::Command,
         crash_log, hook,
@@ -23,6 +22,7 @@ use crate::{
         member_log::{self, Line},
         message::{Message, message},
         object::{CONTAINER, Object, ObjectKey, etcd_container, items},
+        reason::{Phase, Reason},
     },
     world::observed::{Event, Evidence, FailedProbe, Lookup, Pod, ProbeKind},
 };

@@ -11,6 +11,7 @@ use crate::{
     value::{
         limit,
         object::{Kind, ObjectKey},
+        reason::Phase,
     },
     world::observed::Lookup,
 };
@@ -26,8 +27,8 @@ impl Reader {
         labels: &BTreeMap<String, String>,
     ) -> Result<Option<ObjectKey>, Error> {
         let running = |pod: Value| {
-            let is_running =
-                pod["status"]["phase"] == "Running" && pod.pointer("/metadata/deletionTimestamp").is_none();
+            let is_running = Phase::of(&pod["status"]) == Phase::Running
+                && pod.pointer("/metadata/deletionTimestamp").is_none();
             if !is_running {
                 return None;
             }

@@ -12,11 +12,11 @@ use super::{
 };
 use crate::{
     desired::{Names, pod_from},
-    value::reason::Reason,
     value::{
         member::Id,
         metrics::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
         object::{CONTAINER, Object, ObjectKey, items},
+        reason::Reason,
     },
     world::observed::{DryRun, Eviction, Lookup, SecretFacts},
 };

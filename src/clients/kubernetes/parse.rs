@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 use super::parse_expansion;
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR, DATA_DIR_PREFIX, STACK_LABEL, VOLUME_RECORD, missing_protection},
-    value::reason::{Phase, Reason},
     value::{
         certificate::Side,
         hook::{program, redact_container_status},
@@ -16,6 +15,7 @@ use crate::{
         options::{has_self_signed_peers, option, port_of},
         pvc_metadata::PvcMetadata,
         quantity::Quantity,
+        reason::{Phase, Reason},
     },
     world::observed::{LastExit, Needs, Node, Pod, PodProblem, Pvc, Revision, StopHook, Traits, Volume},
 };

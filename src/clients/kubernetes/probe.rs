@@ -16,10 +16,10 @@ use super::{
 };
 use crate::{
     desired::probe::{DEADLINE, DELAY},
-    value::reason::Reason,
     value::{
         object::{ObjectKey, items},
         pod_start::START_TIMEOUT,
+        reason::{Phase, Reason},
     },
 };
 
@@ -90,7 +90,7 @@ impl Reader {
             let was_aborted =
                 |end: &&&Value| end["exitCode"].as_i64() > Some(128) || Reason::of(end) == Reason::StartError;
             let is_stuck = |status: &Value| Reason::of(&status["state"]["waiting"]).is_stuck();
-            let deadline = if pod["status"]["phase"] == "Pending" {
+            let deadline = if Phase::of(&pod["status"]) == Phase::Pending {
                 created + START_TIMEOUT
             } else {
                 *started.get_or_insert_with(Instant::now) + DEADLINE
@@ -99,7 +99,7 @@ impl Reader {
                 break pod;
             }
             if ended.len() == containers.len()
-                || pod["status"]["phase"] == "Failed"
+                || Phase::of(&pod["status"]) == Phase::Failed
                 || states().chain(delay_container_status(&pod)).any(is_stuck)
                 || Instant::now() > deadline
             {

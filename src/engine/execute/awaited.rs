@@ -13,7 +13,7 @@ use crate::{
     plan::Wait,
     value::{
         command::Command,
-        member::{Member, Membership, Role, Status, complaint},
+        member::{Member, MemberProblem, Membership, Role, Status},
         message::message,
     },
     world::observed::Pod,
@@ -258,8 +258,8 @@ impl<W: World> Run<'_, W> {
         if membership.lags(&status, due) {
             return Ok(Some(format!("{name} to catch up: entry {applied} of {due}")));
         }
-        let complaint = complaint(&status, membership, member.id, voter_status.leader, due);
-        Ok(complaint.map(|complaint| format!("{name} to be healthy: it {complaint}")))
+        let problem = MemberProblem::from_status(&status, membership, member.id, voter_status.leader, due);
+        Ok(problem.map(|problem| format!("{name} to be healthy: it {problem}")))
     }
 
     /// Reads the status of the voter that last returned the member list, if there is one.

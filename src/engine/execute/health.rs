@@ -19,12 +19,11 @@ use super::{
 use crate::{
     value::member::{Alarm, MemberProblem, Membership, Role, Status, committed},
     world::{
-        observed::Damage,
-        rules::damage::{self, Responder},
-    },
-    world::{
-        observed::{EtcdState, Fetched, IdentityMismatch, Lookup, Node, Pod},
-        rules::health::{Health, TooFew, Voter, member_problem},
+        observed::{Damage, EtcdState, Fetched, IdentityMismatch, Lookup, Node, Pod},
+        rules::{
+            damage::{self, Responder},
+            health::{Health, TooFew, Voter, member_problem},
+        },
         step::Precondition,
     },
 };
@@ -167,7 +166,6 @@ impl<W: World> Run<'_, W> {
                 id: member.id,
                 ordinal,
                 peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-                complaint: problem.as_ref().map(MemberProblem::to_string),
                 problem,
                 is_done_without: match ordinal {
                     Some(ordinal) => self.cluster_works_without(&etcd_state, ordinal).await,
@@ -240,7 +238,8 @@ impl<W: World> Run<'_, W> {
         let ask = async |ordinal: usize| {
             let status = self.world.status(ordinal).await.ok()?;
             // Once a voter lists the alarms, it has applied every write.
-            let hash = self.world.alarms(ordinal).await.and(self.world.hash(ordinal, 0).await).ok();
+            let is_current = self.world.alarms(ordinal).await.is_ok();
+            let hash = if is_current { self.world.hash(ordinal, 0).await.ok() } else { None };
             Some(Responder { id: status.member_id, leader: status.leader, hash })
         };
         let responders = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;

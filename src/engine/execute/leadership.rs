@@ -16,7 +16,7 @@ use super::{
 use crate::{
     clients::etcd::Change,
     value::{
-        member::{Id, Member, Membership, Role, Status, complaint},
+        member::{Id, Member, MemberProblem, Membership, Role, Status},
         message::message,
     },
 };
@@ -184,7 +184,7 @@ impl<W: World> Run<'_, W> {
                 continue;
             };
             let Ok(status) = self.wait_until_applied(*ordinal, commit_index).await else { continue };
-            if complaint(&status, membership, member.id, leader_id, commit_index).is_none() {
+            if MemberProblem::from_status(&status, membership, member.id, leader_id, commit_index).is_none() {
                 return Some((*ordinal, member.id));
             }
         }

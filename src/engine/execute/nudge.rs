@@ -5,13 +5,12 @@
 //! opens its client port. Any new entry unblocks the member, so we write an entry that changes no key. See
 //! `maxGapBetweenApplyAndCommitIndex` in etcd's `server/etcdserver/v3_server.go`.
 
-use crate::value::reason::Phase;
 use std::time::Duration;
 
 use jiff::Timestamp;
 
 use super::{Failure, Halt, Run, World};
-use crate::clients::etcd::Change;
+use crate::{clients::etcd::Change, value::reason::Phase};
 
 /// How long to wait for a member before writing the first Raft entry, and between later entries.
 const NUDGE_INTERVAL: Duration = Duration::from_secs(4);

@@ -14,8 +14,7 @@ use super::{
 };
 use crate::{
     plan::{Command, Precondition, RestartReason},
-    value::reason::Phase,
-    value::{member::Role, message::message},
+    value::{member::Role, message::message, reason::Phase},
     world::{observed::Pod, rules::pvcs::PvcProblem},
 };
 

@@ -9,8 +9,7 @@ use jiff::Timestamp;
 use crate::{
     clients::{etcd, kubernetes::Reader, tunnel},
     desired::Names,
-    value::reason::Reason,
-    value::{crash_log, metrics, object::ObjectKey},
+    value::{crash_log, metrics, object::ObjectKey, reason::Reason},
     world::{
         observed::{DryRun, Evidence, LastExit, Live, Lookup, Observed, Pod},
         roster::{MemberFacts, Roster},

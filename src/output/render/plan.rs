@@ -17,9 +17,9 @@ use super::{
 };
 use crate::{
     plan::{
-        self, Against, Allowances, Check, CheckKind, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning,
+        self, Against, Allowances, Check, CheckKind, CheckOutcome, Code, Digest, Ending, Etcd, Grants, Plan,
+        Warning, helm::is_helm_release_file,
     },
-    plan::{Grants, helm::is_helm_release_file},
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},

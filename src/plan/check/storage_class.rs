@@ -5,8 +5,7 @@ use crate::{
     plan::{
         Blocked, Check, CheckKind, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext,
     },
-    value::reason::Phase,
-    value::{command::Command, message::message},
+    value::{command::Command, message::message, reason::Phase},
     world::observed::StorageClass,
 };
 

@@ -30,8 +30,7 @@ use crate::{
         order, recorded_cluster,
         trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
-    value::reason::Phase,
-    value::{object::ObjectKey, repair::Repair},
+    value::{object::ObjectKey, reason::Phase, repair::Repair},
     world::{observed::journal::Replaced, roster::MemberFacts},
 };
 

@@ -24,9 +24,8 @@ use crate::{
         quantity::Quantity,
         version::Version,
     },
-    world::observed::Damage,
     world::{
-        observed::{EtcdState, Observed},
+        observed::{Damage, EtcdState, Observed},
         roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
@@ -156,7 +155,7 @@ pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked
     let needs_room = |state: &State, precondition: &Precondition| match precondition {
         Precondition::MayPause { .. } => false,
         Precondition::Removable { .. } => {
-            predict_health(context, state).target(precondition).is_none_or(|voter| voter.complaint.is_none())
+            predict_health(context, state).target(precondition).is_none_or(|voter| voter.problem.is_none())
         }
         _ => true,
     };
@@ -236,7 +235,6 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
             id: member.and_then(MemberFacts::id).unwrap_or(Id(0)),
             ordinal: Some(*ordinal),
             peer_url: desired.names.peer_url(*ordinal),
-            complaint: sick.and_then(|member| roster.complaint(member)),
             problem: sick.and_then(|member| roster.member_problem(member)),
             is_done_without: state.behind.contains(ordinal),
         }
@@ -247,7 +245,6 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
         id: member.id,
         ordinal: None,
         peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-        complaint: Some(MemberProblem::Unknown.to_string()),
         problem: Some(MemberProblem::Unknown),
         is_done_without: false,
     });
@@ -291,7 +288,7 @@ fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Block
 }
 
 fn blocked_by_unhealthy_voters(roster: &Roster<'_>, few: &TooFew, health: &Health) -> Blocked {
-    let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
+    let sick = health.voters.iter().filter(|voter| voter.problem.is_some());
     let causes = sick.filter_map(|voter| {
         Some(Fact::new(
             "cause",

@@ -9,8 +9,10 @@ use super::procedures::{Listed, State};
 use crate::{
     plan::{Warning, WarningCode, model::context::PlanContext},
     value::{command::Command, message::message, reason::Phase},
-    world::observed::{Journal, Pod, journal::RunRecord},
-    world::roster::MemberFacts,
+    world::{
+        observed::{Journal, Pod, journal::RunRecord},
+        roster::MemberFacts,
+    },
 };
 
 /// Returns the members that are Ready but have not responded since their pod template changed.

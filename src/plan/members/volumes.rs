@@ -20,11 +20,11 @@ use crate::{
         model::{context::PlanContext, facts::matches_storage},
         objects::immutable,
     },
-    value::reason::Phase,
     value::{
         command::Command,
         message::{Message, message},
         quantity::Quantity,
+        reason::Phase,
     },
     world::{
         observed::{Live, Observed, Pvc},

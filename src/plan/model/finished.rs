@@ -8,8 +8,7 @@ use serde_json::Value;
 use super::rollback::Rollback;
 use crate::{
     plan::{CheckOutcome, Cost, Draft, Verb},
-    value::message::Message,
-    value::object::Kind,
+    value::{message::Message, object::Kind},
 };
 
 /// A finished plan. Its fields are those of [`Draft`], and can only be read. Outside `plan`, the only ways to

@@ -15,8 +15,10 @@ use serde::Serialize;
 use super::Remedy;
 use crate::{
     plan::Help,
-    value::command::Command,
-    value::message::{Message, message},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
 };
 
 /// What a rule advises.

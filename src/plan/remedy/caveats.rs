@@ -9,10 +9,10 @@
 use crate::{
     desired::Desired,
     plan::{Intent, Plan, data::served, model::context::PlanContext},
-    value::reason::Phase,
     value::{
         command::Command,
         message::{Message, message},
+        reason::Phase,
     },
     world::{
         observed::{KnownSnapshot, Live},

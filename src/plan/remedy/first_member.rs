@@ -7,10 +7,10 @@
 use super::Remedy;
 use crate::{
     plan::{Action, Plan, members::member_state::current_revision, model::context::PlanContext},
-    value::reason::Reason,
     value::{
         command::Command,
         message::{Message, message},
+        reason::Reason,
     },
     world::roster::MemberFacts,
 };

@@ -9,9 +9,8 @@
 use super::{Advice, PlannedAdvice, Remedy, caveats, edits, fallback_remedy};
 use crate::{
     desired::Desired,
-    plan::Grant,
     plan::{
-        Code, Intent, Plan,
+        Code, Grant, Intent, Plan,
         model::{change::differences, context::PlanContext},
     },
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},

@@ -4,7 +4,10 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use crate::{
-    value::object::{Object, items},
+    value::{
+        object::{Object, items},
+        reason::Phase,
+    },
     world::rules::restorer::{Progress, progress},
 };
 
@@ -44,7 +47,7 @@ impl<'a> JobPod<'a> {
     /// Returns when the work failed. For a pod that was evicted before any container exited, returns its creation time.
     pub fn failed_at(self) -> Option<Timestamp> {
         let status = &self.pod.body["status"];
-        let has_failed = self.exit_code().map_or(status["phase"] == "Failed", |code| code != 0);
+        let has_failed = self.exit_code().map_or(Phase::of(status) == Phase::Failed, |code| code != 0);
         if !has_failed {
             return None;
         }

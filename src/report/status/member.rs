@@ -11,7 +11,7 @@ use crate::{
     world::{
         observed::{EtcdState, Observed},
         roster::{Condition, MemberFacts, Roster},
-        rules::health::complaint,
+        rules::health::member_problem,
     },
 };
 
@@ -104,12 +104,12 @@ fn describe_unexplained_problem(
             .map(|_| "is running, but does not answer and is not Ready".to_owned());
     };
     let Some(member) = listed else { return Some("is running, but is not in etcd's member list".to_owned()) };
-    let complaint = complaint(etcd_state, member, &facts.name)?;
+    let problem = member_problem(etcd_state, member, &facts.name)?;
     Some(match facts.query_error_if_otherwise_healthy() {
         Some(reason) => format!("does not answer this tool, although its pod is Ready: {reason}"),
         None if facts.pod.is_none() && will_be_recreated => {
             "has no pod; the StatefulSet has not created one yet".to_owned()
         }
-        None => complaint,
+        None => problem.to_string(),
     })
 }

@@ -1,12 +1,11 @@
 //! Kubernetes Events about a member.
 
-use crate::value::reason::Reason;
 use std::fmt;
 
 use jiff::Timestamp;
 
 use super::Pod;
-use crate::value::object::ObjectKey;
+use crate::value::{object::ObjectKey, reason::Reason};
 
 /// An Event about a pod, its StatefulSet or its PVC.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,6 +1,5 @@
 //! The members' pods, and the templates that they were created from.
 
-use crate::value::reason::Phase;
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
@@ -8,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Eviction, LastExit, PodProblem, StopHook};
-use crate::value::{certificate::Side, quantity::Quantity};
+use crate::value::{certificate::Side, quantity::Quantity, reason::Phase};
 
 /// The usual upper bound on the duration of a start or restart, in seconds.
 const SETTLE_SECONDS: i64 = 30;

@@ -1,9 +1,11 @@
 //! Summarizes what Kubernetes reports about a pod that is not running.
 
-use crate::value::reason::Reason;
 use serde::{Deserialize, Serialize};
 
-use crate::value::crash_log::{self, OsError};
+use crate::value::{
+    crash_log::{self, OsError},
+    reason::Reason,
+};
 
 /// The exit code of a process that got SIGKILL.
 const SIGKILL_EXIT_CODE: i64 = 137;

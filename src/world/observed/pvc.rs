@@ -1,6 +1,5 @@
 //! The members' PVCs and their StorageClasses.
 
-use crate::value::reason::Phase;
 use serde::{Deserialize, Serialize};
 
 use super::{ExpansionCause, ExpansionFailure, Pod};
@@ -10,6 +9,7 @@ use crate::value::{
     message::{Message, message},
     pvc_metadata::PvcMetadata,
     quantity::Quantity,
+    reason::Phase,
 };
 
 /// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Pvc::of_pod`].

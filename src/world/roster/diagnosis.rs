@@ -19,8 +19,10 @@
 use super::MemberFacts;
 use crate::{
     desired::{Names, bootstrap_data_dir},
-    value::crash_log::{self, Loss, OsError},
-    value::reason::Phase,
+    value::{
+        crash_log::{self, Loss, OsError},
+        reason::Phase,
+    },
     world::{
         observed::{Clue, EtcdState, Evidence, IdentityMismatch, Live, Lookup, PodProblem},
         rules::{
@@ -28,8 +30,7 @@ use crate::{
             finalizers::Hold,
             peer_connections::{self, PeerFailure},
             placement::volume_on_deleted_node,
-            pvcs::expansion::may_allow_expansion,
-            pvcs::{PvcProblem, pvc_problem},
+            pvcs::{PvcProblem, expansion::may_allow_expansion, pvc_problem},
         },
     },
 };

@@ -12,11 +12,11 @@ use std::{fmt, net::SocketAddr};
 use jiff::SignedDuration;
 
 use crate::{
-    value::reason::{Phase, Reason},
     value::{
         crash_log::{self, OsError},
         member_log::Line,
         path_stage::PathStage,
+        reason::{Phase, Reason},
     },
     world::observed::{Event, Evidence, Pod, PodProblem},
 };

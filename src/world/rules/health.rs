@@ -33,11 +33,6 @@ pub(crate) fn member_problem(etcd_state: &EtcdState, member: &Member, name: &str
     }
 }
 
-/// Describes the member's health problem as a phrase to put after its name. Returns `None` if it is healthy.
-pub fn complaint(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<String> {
-    member_problem(etcd_state, member, name).as_ref().map(MemberProblem::to_string)
-}
-
 /// A voting member and its health.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voter {
@@ -49,9 +44,7 @@ pub struct Voter {
     pub ordinal: Option<usize>,
     /// The voter's peer URL.
     pub peer_url: String,
-    /// The voter's health problem, as a phrase to put after its name. `None` if it is healthy.
-    pub complaint: Option<String>,
-    /// The voter's health problem as a value. `None` if it is healthy.
+    /// The voter's health problem. `None` if it is healthy.
     pub problem: Option<MemberProblem>,
     /// Whether the cluster is already running without this voter, because it is not serving or cannot keep up. The
     /// planner is stricter than the executor, and treats every responding member as serving.
@@ -93,7 +86,7 @@ impl fmt::Display for TooFew {
 
 impl Voter {
     fn is_healthy(&self) -> bool {
-        self.complaint.is_none()
+        self.problem.is_none()
     }
 
     /// Whether the voter counts towards the quorum. A voter whose only problem is corrupt data counts, because it
@@ -104,7 +97,7 @@ impl Voter {
 
     /// The voter's name and what is wrong with it, as a sentence; `None` if it is healthy.
     pub fn complains(&self) -> Option<String> {
-        Some(format!("{} {}", self.name, self.complaint.as_ref()?))
+        Some(format!("{} {}", self.name, self.problem.as_ref()?))
     }
 }
 
@@ -221,7 +214,6 @@ mod tests {
             id: Id(ordinal as u64),
             ordinal: Some(ordinal),
             peer_url: format!("https://orders-{ordinal}"),
-            complaint: (ordinal >= voters - unresponsive).then(|| "does not answer".to_owned()),
             problem: (ordinal >= voters - unresponsive).then_some(MemberProblem::NoPod),
             is_done_without: ordinal >= voters - unresponsive,
         };
@@ -229,7 +221,6 @@ mod tests {
     }
 
     fn mark_corrupt(voter: &mut Voter) {
-        voter.complaint = Some("is put in any words".to_owned());
         voter.problem = Some(MemberProblem::Corrupt);
     }
 

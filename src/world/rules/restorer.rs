@@ -16,12 +16,12 @@
 //! example, if `fetch` exits with the code `DAMAGED`, the progress is `Failed`. With code 1 it is `NeedsHelp`, and
 //! if the node evicted the pod, it is `Evicted`.
 
-use crate::value::reason::Reason;
 use serde_json::Value;
 
 use crate::value::{
     crash_log,
     object::{Object, items},
+    reason::{Phase, Reason},
     transfer::{DAMAGED, ERROR_PREFIX, Transfer},
 };
 
@@ -74,7 +74,7 @@ pub fn progress(pod: &Object) -> Progress {
     {
         return Progress::Evicted(how);
     }
-    if has_succeeded || status["phase"] == "Succeeded" {
+    if has_succeeded || Phase::of(status) == Phase::Succeeded {
         return Progress::Done;
     }
     if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| download_failure(named(name)?)) {
@@ -88,7 +88,7 @@ pub fn progress(pod: &Object) -> Progress {
         return full_volume::explain_full_volume(pod, failed)
             .map_or_else(|| classify_failure(failed), Progress::Evicted);
     }
-    if status["phase"] == "Failed" {
+    if Phase::of(status) == Phase::Failed {
         let mut ended = container_statuses(pod).filter(|container| termination_message(container).is_some());
         return ended.next_back().map_or_else(
             || Progress::Failed(summarize_error(trimmed_text(&status["message"]))),

@@ -5,12 +5,14 @@
 //! Events, so if those cannot be read, a pod that has not started by the step's timeout counts as failing. So does a
 //! running member that has not answered by that timeout, while all others do.
 
-use crate::value::reason::{Phase, Reason};
 use std::{collections::BTreeSet, time::Duration};
 
 use jiff::Timestamp;
 
-use crate::world::observed::{Event, Pod};
+use crate::{
+    value::reason::{Phase, Reason},
+    world::observed::{Event, Pod},
+};
 
 /// How long a pod may keep failing before a run gives up. This leaves time for the rollback within Helm's default
 /// timeout of five minutes.

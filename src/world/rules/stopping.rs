@@ -124,7 +124,7 @@ impl Evidence<'_> {
         match etcd_state.statuses.get(&pod.name) {
             Some(Ok(_)) => {
                 peer_connections::responding_voters(etcd_state).any(|(name, _)| *name == pod.name)
-                    && health::complaint(etcd_state, member, &pod.name).is_none()
+                    && health::member_problem(etcd_state, member, &pod.name).is_none()
             }
             _ => pod.ready,
         }

@@ -8,8 +8,10 @@ use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
     plan::{Blocked, Fact, Plan, Step, Tally, Warning},
     report::format_failed_reads,
-    value::message::Message,
-    value::object::{Kind, Named},
+    value::{
+        message::Message,
+        object::{Kind, Named},
+    },
 };
 
 /// The maximum number of list items to show.

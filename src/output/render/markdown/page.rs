@@ -22,8 +22,10 @@ use crate::{
             volatile::SEPARATOR,
         },
     },
-    plan::helm::is_helm_release_file,
-    plan::{AccessChange, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root},
+    plan::{
+        AccessChange, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root,
+        helm::is_helm_release_file,
+    },
 };
 
 /// The number of steps shown in a shortened plan.

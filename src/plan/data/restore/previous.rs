@@ -14,10 +14,10 @@ use crate::{
     plan::{
         Blocked, Code, Command, Intent, Restore, data::data_dirs, model::facts::foreign_data_dir_field_owners,
     },
-    value::reason::Phase,
     value::{
         member::quorum,
         message::{Message, message},
+        reason::Phase,
         version::Version,
     },
     world::{

@@ -18,11 +18,11 @@ use crate::{
         model::{admission_help, context::PlanContext, facts::replicas},
         objects::dry_runs::changed_cron_jobs,
     },
-    value::reason::Phase,
     value::{
         message::message,
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
+        reason::Phase,
     },
     world::{
         observed::{DryRun, Live, Observed, Pvc, journal::RestoreSource},

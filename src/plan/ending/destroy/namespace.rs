@@ -5,8 +5,10 @@ use super::{
     Blocked, Deletions, Desired, Draft, Kind, Live, Lookup, Named, Target, is_ca_secret,
     kept_pvc_and_ca_names, recorded_inventory,
 };
-use crate::desired::{FIELD_MANAGER, MANAGED_BY};
-use crate::plan::Code;
+use crate::{
+    desired::{FIELD_MANAGER, MANAGED_BY},
+    plan::Code,
+};
 
 /// Returns the namespace if it was named with `--delete` and this tool created it. Blocks the plan if it was
 /// named but is not safe to delete.

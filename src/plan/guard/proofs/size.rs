@@ -17,8 +17,7 @@ use crate::{
         data::unused_pvc::is_unused,
         model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
-    value::reason::Phase,
-    value::{command::Command, field::Owned, object::Object, repair::Repair},
+    value::{command::Command, field::Owned, object::Object, reason::Phase, repair::Repair},
     world::roster::MemberFacts,
 };
 

@@ -10,10 +10,10 @@ use super::{
 use crate::{
     desired::{Desired, parse_applied_stack, revocation as list},
     plan::{Blocked, Code, Command, Draft, Help, Intent, Verb, Warning, WarningCode, trust::access::Subject},
-    value::reason::Phase,
     value::{
         certificate::Side,
         message::{Message, message},
+        reason::Phase,
         revocation::{ClientCertificate, RECORD_KEY},
     },
     world::observed::Live,

@@ -2,12 +2,14 @@
 
 use serde_json::Value;
 
-use crate::stack::draft::Options;
-use crate::value::{
-    object::{items, other_containers},
-    options::{
-        OF_GO, runs_etcd_directly, separate_log, sources_elsewhere, variable_for_option,
-        wal_directory_on_volume,
+use crate::{
+    stack::draft::Options,
+    value::{
+        object::{items, other_containers},
+        options::{
+            OF_GO, runs_etcd_directly, separate_log, sources_elsewhere, variable_for_option,
+            wal_directory_on_volume,
+        },
     },
 };
 

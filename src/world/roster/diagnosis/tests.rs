@@ -11,14 +11,13 @@ use crate::{
     desired::{Desired, desired},
     stack::parse_and_check,
     value::member::{Alarm, Id, Role},
-    world::roster::Condition,
     world::{
         observed::{
             DryRun, EtcdState, Fetched, Journal, Lookup, Members, Node, Observed, Pod, PodProblem, Pvc,
             Traits, journal::RecordedMember,
         },
         recording::Recording,
-        roster::Roster,
+        roster::{Condition, Roster},
     },
 };
 

@@ -5,8 +5,10 @@
 use serde_json::Value;
 
 use crate::{
-    value::object::{Object, items},
-    value::reason::{Phase, Reason},
+    value::{
+        object::{Object, items},
+        reason::{Phase, Reason},
+    },
     world::observed::Event,
 };
 
