@@ -76,7 +76,6 @@ use crate::{
 pub(crate) use bucket::{help_for_wrong_setting, reports_missing_key};
 pub(crate) use by_pod::Reported;
 pub(crate) use changes::{Changes, Keys, Row};
-pub use drill::Drill;
 pub use error::Error;
 pub(crate) use failure::BackupFailure;
 pub(crate) use follow::with_schedulable_disk_request;
@@ -117,8 +116,7 @@ impl Backup {
     /// Describes how the restored cluster's hash differs from the member's hash. Returns `None` if the hashes match or
     /// cannot be compared. Compaction changes a hash, so a comparison needs equal compaction revisions.
     pub fn differs_from(&self, restored: &RestoredState) -> Option<String> {
-        let hash =
-            self.hash.filter(|hash| hash.compacted == restored.hash.compacted && *hash != restored.hash)?;
+        let hash = self.hash.filter(|hash| hash.contradicts(restored.hash))?;
         let member = &self.member;
         let restored_hash = restored.hash.hash;
         Some(format!(

@@ -93,8 +93,17 @@ fn print_clap_error(mut error: clap::Error) -> ExitCode {
 
 /// Returns true in CI or other automation, where nobody can answer prompts or follow suggestions.
 fn is_automated() -> bool {
-    let set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
-    set("CI") || set("ESTACK_IN_AUTOMATION")
+    is_env_set("CI") || is_env_set("ESTACK_IN_AUTOMATION")
+}
+
+/// Returns true if an environment variable is set and not empty.
+fn is_env_set(name: &str) -> bool {
+    std::env::var_os(name).is_some_and(|value| !value.is_empty())
+}
+
+/// Reads an environment variable, treating an empty value as unset.
+fn non_empty_env(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 /// Runs the subcommand. Both `Ok` and `Err` hold an exit code. `Err` lets a command return early with `?`, and does

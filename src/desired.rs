@@ -181,6 +181,11 @@ pub(crate) fn parse_applied_stack(text: &str) -> Option<Stack> {
     Some(parse_stored("applied", text).ok()?.stack)
 }
 
+/// Returns the scheme of the members' client URLs.
+fn client_scheme(stack: &Stack) -> &'static str {
+    if stack.tls.clients == ClientTls::Off { "http" } else { "https" }
+}
+
 /// Derives every object from a stack.
 pub fn desired(stack: &Stack) -> Desired {
     let names = Names::of(stack);
@@ -197,7 +202,7 @@ pub fn desired(stack: &Stack) -> Desired {
         schedules: jobs::cron_jobs(stack, &names),
         streamer: streamer::deployment(stack, &names),
         monitoring: monitoring::objects(stack, &names),
-        bootstrap: bootstrap::sealed_config_map(stack, &names),
+        bootstrap: window(stack, &names, &Window::Sealed),
         pod: stateful_set::pod(&stateful_set, &names, 0),
         pvc: stateful_set::pvc(&stateful_set, &names, 0),
         stateful_set,

@@ -365,10 +365,22 @@ impl Draft {
         self.checks.iter().any(|check| check.kind == CheckKind::Volumes)
     }
 
+    /// Returns true if one of the plan's blockers has this code.
+    fn is_blocked_by(&self, code: Code) -> bool {
+        self.blocked.iter().any(|blocked| blocked.is(code))
+    }
+
+    /// Returns the paths of the fields that the plan changes in the members' pod template.
+    fn changed_template_fields(&self, desired: &Desired) -> impl Iterator<Item = &str> {
+        let changes = self.changes.iter().filter(move |change| change.key == desired.stateful_set.key);
+        let paths = changes.flat_map(|change| &change.fields).map(|field| field.path.as_str());
+        paths.filter(|path| path.starts_with("spec.template"))
+    }
+
     /// Returns true if the plan is blocked by a missing ServiceAccount. This happens briefly in a new namespace.
     pub(crate) fn lacks_service_account(&self, observed: &Observed) -> bool {
         let mut rejections = observed.dry_runs.values().filter_map(|dry_run| dry_run.rejection());
-        self.blocked.iter().any(|blocked| blocked.is(Code::PodRefused))
+        self.is_blocked_by(Code::PodRefused)
             && rejections.any(model::admission_help::is_missing_service_account)
     }
 

@@ -175,28 +175,22 @@ impl Bucket {
         require_access_allowed()?;
         let variables: Vec<(String, String)> = variables.into_iter().collect();
         let private = variables.iter().rfind(|(name, _)| name == VARIABLE).map(|(_, keys)| keys.clone());
-        let keys = Keys { public: Vec::new(), private: private.unwrap_or_default() };
-        let settings = Settings::new(address, variables, ca)?;
-        Ok(Bucket {
-            store: settings.connect(outage::purpose_of_requests(), Checksums::ForAmazon)?,
-            settings,
-            keys,
-            compresses: false,
-            with_checksums: OnceLock::new(),
-            patient: OnceLock::new(),
-        })
+        Bucket::from_settings(Settings::new(address, variables, ca)?, private.unwrap_or_default())
     }
 
     /// Creates a client that goes through a relay pod. The pod also decrypts, unless this machine has a private
     /// key.
     pub(crate) fn through_relay(address: &Address, relay: Relay) -> Result<Self, Error> {
         let mut settings = Settings::new(address, [], None)?;
-        let private = std::env::var(VARIABLE).unwrap_or_default();
-        settings.relay = Some(relay.clone());
+        settings.relay = Some(relay);
+        Bucket::from_settings(settings, std::env::var(VARIABLE).unwrap_or_default())
+    }
+
+    fn from_settings(settings: Settings, private_keys: String) -> Result<Self, Error> {
         Ok(Bucket {
+            store: settings.connect(outage::purpose_of_requests(), Checksums::ForAmazon)?,
             settings,
-            store: Box::new(relay),
-            keys: Keys { public: Vec::new(), private },
+            keys: Keys { public: Vec::new(), private: private_keys },
             compresses: false,
             with_checksums: OnceLock::new(),
             patient: OnceLock::new(),

@@ -17,17 +17,6 @@ use crate::{
     world::rules::restorer::{Task, termination_message_of_fetch},
 };
 
-/// The parameters of a drill.
-#[derive(Clone, Copy, Debug)]
-pub struct Drill<'a> {
-    /// The snapshot.
-    pub path: &'a Path,
-    /// The revision up to which the data is hashed; `None` for the latest.
-    pub revision: Option<i64>,
-    /// The timeout for each stage. It does not apply to sending the snapshot.
-    pub time: Duration,
-}
-
 impl RestoredState {
     /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
     pub(super) fn require_expected_hash(&self, built: DataHash) -> Result<(), Error> {
@@ -44,14 +33,22 @@ impl RestoredState {
 impl BackupSource<'_> {
     /// Creates `pod`, restores the snapshot in it, and reads all the data. The pod is deleted afterwards.
     ///
+    /// The data is hashed up to `revision`, or up to the latest revision if that is `None`. `time` is the timeout for
+    /// each stage. It does not apply to sending the snapshot.
+    ///
     /// # Errors
     ///
     /// Returns [`Error::Bad`] if the snapshot is unusable.
-    pub(super) async fn drill(&self, drill: Drill<'_>, pod: &Object) -> Result<RestoredState, Error> {
-        let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
-        let bytes = drill.path.metadata().map_err(in_file)?.len();
-        self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time)
-            .await
+    pub(super) async fn drill(
+        &self,
+        pod: &Object,
+        path: &Path,
+        revision: Option<i64>,
+        time: Duration,
+    ) -> Result<RestoredState, Error> {
+        let in_file = |reason| snapshot::Error::File { path: path.to_owned(), reason };
+        let bytes = path.metadata().map_err(in_file)?.len();
+        self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(path), revision, time).await
     }
 
     /// Runs a drill in `pod`, which must already request enough disk. `unsent` is the snapshot to send to the pod, or

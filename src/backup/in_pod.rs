@@ -45,6 +45,11 @@ fn handover_path() -> PathBuf {
     Path::new(SHARED).join("backup.json")
 }
 
+/// Opens a bucket with the pod's environment and its mounted CA.
+fn open_bucket(address: &Address) -> Result<Bucket, bucket::Error> {
+    Bucket::open(address, None, Some(&bucket_ca_path()))
+}
+
 fn read_handover() -> Result<Backup, BackupFailure> {
     let backup =
         input::file(handover_path(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
@@ -169,7 +174,7 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Bac
 /// Builds a snapshot at `revision` by replaying the change log. The file gets the same path as a snapshot that is sent
 /// to the pod.
 pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, BackupFailure> {
-    let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
+    let bucket = open_bucket(from)?;
     let built = async {
         let recipe = Recipe::of(&bucket, from, revision).await?;
         let base = bucket.fetch(from, Path::new(SHARED)).await?;
@@ -192,7 +197,7 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
 /// help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), BackupFailure> {
     let file = PathBuf::from(received_snapshot_path());
-    let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
+    let bucket = open_bucket(from)?;
     match bucket.download(from, &file).await {
         Err(bucket::Error::Snapshot(error)) if error.is_damage() => {
             return Err(BackupFailure::Damaged(error));
@@ -209,7 +214,7 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), BackupFailure> {
 pub async fn forward(to: &Address, encoding: Encoding<'_>, install: &Install) -> Result<(), BackupFailure> {
     let file = PathBuf::from(received_snapshot_path());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
-    Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?
+    Ok(open_bucket(to)?
         .with_encoding(encoding)
         .upload_snapshot_to(&file, to, marks::for_new_snapshot(to.name(), install).as_slice())
         .await?)
@@ -225,7 +230,7 @@ pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), BackupFailu
 /// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
 /// Returns whether the bucket's server has responded.
 pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<bool, BackupFailure> {
-    Ok(Bucket::open(address, None, Some(&bucket_ca_path()))?.wait_until_reachable(address, say).await)
+    Ok(open_bucket(address)?.wait_until_reachable(address, say).await)
 }
 
 /// Tests the access that a backup needs: requests a snapshot from a member, then lists, writes and reads the
@@ -237,7 +242,7 @@ pub async fn check_backup_access(
     encrypt_to: &[String],
 ) -> Result<(), BackupFailure> {
     let encoding = Encoding { encrypt_to, ..Encoding::default() };
-    let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?.with_encoding(encoding);
+    let bucket = open_bucket(below)?.with_encoding(encoding);
     let address = below.below(name);
     bucket.require_decryptable(below)?;
     if let Some(members) = members {
@@ -253,7 +258,7 @@ pub async fn check_backup_access(
 
 /// Serves the bucket to the process that created this pod, which connects through a port-forward.
 pub async fn serve_relay(below: &Address, hash: &str) -> Result<(), BackupFailure> {
-    let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?;
+    let bucket = open_bucket(below)?;
     let serve = async {
         bucket.serve(below, tokio::net::TcpListener::bind(("127.0.0.1", PROGRESS_PORT)).await?, hash).await
     };

@@ -235,13 +235,13 @@ async fn read_old_keys(
     let dir = sources.dir.or(matches!(location, Location::Local(_)).then_some(Path::new("")));
     let (file, sha256) =
         location.fetch_as_planned(sources.stack, dir.ok_or(store::Error::NoSnapshotDir)?, &sha256).await?;
-    let read = tokio::task::spawn_blocking(move || {
+    snapshot::on_blocking_thread(move || {
         if snapshot::sha256(&file)? != sha256 {
             return Err(snapshot::Error::Another(file).into());
         }
         old.add_from_snapshot(&file, &prefix).map(|()| (old, source))
-    });
-    read.await.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
+    })
+    .await
 }
 
 /// Looks in the change log for a revision that cannot be read from etcd.

@@ -174,8 +174,7 @@ impl<'a> Log<'a> {
         let (namespace, stack) = stack_of_snapshot(name)?;
         let stored =
             StoredSnapshot { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
-        let path = snapshot.path.rsplit_once('/').map_or("", |(prefix, _)| prefix).to_owned();
-        Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), stored))
+        Some((Log::of(bucket, &snapshot.parent(), namespace, stack), stored))
     }
 
     fn prefix(&self) -> Address {

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 
 use super::{
-    Backup, BackupFailure, BackupSource, Drill, Error, RestoredState,
+    Backup, BackupFailure, BackupSource, Error, RestoredState,
     bucket::{Described, require_safe_for_snapshots},
     detour::Detour,
     failure,
@@ -219,7 +219,7 @@ impl<'a> Work<'a> {
             FileLifetime::Temporary => None,
         };
         let pod = self.drill_pod();
-        let restored = self.source.drill(Drill { path, revision, time: self.time }, &pod).await;
+        let restored = self.source.drill(&pod, path, revision, self.time).await;
         let kept = self.unproven.take();
         restored.map_err(|error| BackupFailure::NotProven(error, kept))
     }

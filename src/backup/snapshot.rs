@@ -55,7 +55,7 @@ pub(crate) use contents::{has_fence, read_auth};
 pub(crate) use forwarding::{SavedAndSent, save_and_send};
 use partial::{open, parent_dir, rename_and_sync, require_free_space};
 pub use stored::{Decryption, StoredSnapshot, named, outdated, proof_of, record_proof, tail};
-pub(crate) use stored::{DrillProof, PROOF, TIME, is_encrypted, record_decryption};
+pub(crate) use stored::{DrillProof, PROOF, TIME, is_encrypted, parse_time, record_decryption};
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
 pub const TRAILER: usize = etcd::TRAILER as usize;
@@ -149,6 +149,11 @@ pub enum Error {
 }
 
 impl Error {
+    /// Returns the error for a file that cannot be written. The message names the file's directory.
+    pub(super) fn from_failed_write(file: &Path, reason: io::Error) -> Self {
+        Error::Directory { dir: parent_dir(file).to_owned(), reason }
+    }
+
     /// Whether the snapshot itself is at fault, in which case reading it from elsewhere would not help.
     pub fn is_damage(&self) -> bool {
         match self {
@@ -256,7 +261,7 @@ pub(crate) async fn receive(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {
-    let file = open(path).map_err(|reason| Error::Directory { dir: parent_dir(path).to_owned(), reason })?;
+    let file = open(path).map_err(|reason| Error::from_failed_write(path, reason))?;
     write_and_persist(file, pieces, path).await.map(drop)
 }
 
@@ -265,7 +270,7 @@ pub(crate) fn write_atomically<T, E: From<Error>>(
     path: &Path,
     write: impl FnOnce(&File) -> Result<T, E>,
 ) -> Result<T, E> {
-    let file = open(path).map_err(|reason| Error::Directory { dir: parent_dir(path).to_owned(), reason })?;
+    let file = open(path).map_err(|reason| Error::from_failed_write(path, reason))?;
     let made = write(file.as_file())?;
     rename_and_sync(file, path)?;
     Ok(made)
@@ -312,6 +317,13 @@ pub fn is_there(path: &Path, sha256: &str) -> bool {
 /// Fails if the file is unreadable, or is not an intact etcd snapshot.
 pub fn sha256(path: &Path) -> Result<String, Error> {
     verify_file(open_regular_file(path)?, path)
+}
+
+/// Runs slow work on another thread, so that this task can keep renewing a run's lock, show progress and react to
+/// signals.
+pub(super) async fn on_blocking_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    let done = task::spawn_blocking(work).await;
+    done.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
 }
 
 fn open_regular_file(path: &Path) -> Result<File, Error> {

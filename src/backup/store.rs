@@ -172,6 +172,10 @@ impl Error {
     }
 }
 
+fn file_error(path: PathBuf, reason: io::Error) -> Error {
+    Error::Log(bucket::Error::File { path, reason }.into())
+}
+
 /// Finds a restore point. With `On::Snapshot`, searches that snapshot's timeline, which may belong to another
 /// stack. Otherwise searches this stack's change log.
 pub async fn find_restore_point(
@@ -416,7 +420,7 @@ impl<'a> Store<'a> {
         };
         let path = directory::choice_path(Place { dir, namespace: self.namespace, stack: self.stack });
         let written = snapshot::partial::replace(&path, &serde_json::json!(choice).to_string());
-        written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
+        written.map_err(|reason| file_error(path, reason))
     }
 
     /// Leaves the mark of a `destroy` in the store. It matters even without backups, because it also gives up the
@@ -428,7 +432,7 @@ impl<'a> Store<'a> {
                 let path = dir.join(name);
                 let written = snapshot::partial::create_private_dir(dir)
                     .and_then(|()| fs::write(&path, marks::CONTENTS));
-                written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
+                written.map_err(|reason| file_error(path, reason))
             }
             Location::Bucket(below) | Location::Point(below, _) => {
                 let address = below.below(&name);

@@ -12,12 +12,9 @@ mod sorter;
 use std::{
     io,
     path::{Path, PathBuf},
-    sync::Arc,
 };
 
-use tokio::task;
-
-use super::snapshot::{self, Error, TRAILER, records::Records};
+use super::snapshot::{self, Error, TRAILER, on_blocking_thread, records::Records};
 use crate::{
     clients::{etcd::Client, progress::Meter},
     value::{
@@ -43,21 +40,12 @@ pub async fn measure(member: &Client, dir: &Path, scope: Scope) -> Result<Usage,
     let prefix = scope.prefix.clone();
     let owned_dir = dir.to_owned();
     let Changes { sorted, revision } =
-        in_background(meter, move |meter| sort_changes(&records, &prefix, owned_dir, meter)).await?;
+        on_blocking_thread(move || sort_changes(&records, &prefix, owned_dir, &meter)).await?;
 
     let meter = Meter::begin("adding up the keys", sorted.bytes());
-    let tally = in_background(meter, move |meter| add_up(&sorted, scope, meter)).await;
+    let tally = on_blocking_thread(move || add_up(&sorted, scope, &meter)).await;
     let tally = tally.map_err(|reason| Error::Directory { dir: dir.to_owned(), reason })?;
     Ok(tally.finish(database_bytes, revision))
-}
-
-/// Runs `work` on another thread, so that this task can show progress and react to signals.
-async fn in_background<T: Send + 'static>(
-    meter: Arc<Meter>,
-    work: impl FnOnce(&Meter) -> T + Send + 'static,
-) -> T {
-    let done = task::spawn_blocking(move || work(&meter)).await;
-    done.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic()))
 }
 
 /// The changes under a prefix.

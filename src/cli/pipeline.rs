@@ -7,7 +7,7 @@ const JOB_VARIABLES: [&str; 4] = ["CI_JOB_URL", "BUILDKITE_BUILD_URL", "CIRCLE_B
 
 /// Returns what the environment says. `reviewer` has approved the pull request, if the run comes from one.
 pub fn from_environment(reviewer: Option<String>) -> Pipeline {
-    read(reviewer, |name| std::env::var(name).ok().filter(|value| !value.is_empty()))
+    read(reviewer, super::non_empty_env)
 }
 
 fn read(reviewer: Option<String>, variable: impl Fn(&str) -> Option<String>) -> Pipeline {

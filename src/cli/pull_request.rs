@@ -11,6 +11,7 @@ use super::{
     arguments::{On, PullRequest as Arguments},
     connection::machine_time,
     exit::Exit,
+    non_empty_env,
     terminal::output::Output,
 };
 use crate::{
@@ -56,11 +57,6 @@ pub struct CiJob {
 }
 
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
-
-/// Reads an environment variable, treating an empty value as unset.
-pub fn non_empty_env(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
-}
 
 impl CiJob {
     /// Reads the job's details from the flags and the environment. Prints an error if a required detail is missing.

@@ -63,13 +63,13 @@ impl Reviews {
             )),
         };
         match comment::approved(file, request, notes, me, reviews) {
-            Ok(Approval { digest, by }) => {
-                output.say(format!("{file}: approved by {by}"));
+            Ok(approval) => {
+                output.say(format!("{file}: approved by {}", approval.by));
                 comments.extend(
                     comment::find_marker_for_file(file, notes, me)
                         .map(|marker| ((number, marker.name.clone()), marker)),
                 );
-                Ok(Some(Approval { digest, by }))
+                Ok(Some(approval))
             }
             Err(Unapproved { reason, help }) => {
                 output.error(format!("{file} is not approved: {reason}"), Some(help.into()));

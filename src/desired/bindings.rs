@@ -23,7 +23,7 @@ impl Desired {
     }
 
     fn client_url_for_host(&self, host: &str) -> String {
-        format!("{}://{host}:{}", if self.uses_tls() { "https" } else { "http" }, self.names.ports.client)
+        format!("{}://{host}:{}", super::client_scheme(&self.stack), self.names.ports.client)
     }
 
     /// The namespaces in which the stack file gives an application a Secret.

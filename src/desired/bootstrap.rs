@@ -95,11 +95,6 @@ fn default_wal_path(data_dir: &str) -> String {
     format!("{DATA_MOUNT}/{data_dir}/member/wal")
 }
 
-/// Builds the sealed bootstrap ConfigMap.
-pub fn sealed_config_map(stack: &Stack, names: &Names) -> Object {
-    window(stack, names, &Window::Sealed)
-}
-
 impl Window {
     /// Parses the window in a live ConfigMap. Returns `None` if the member list is not in a format that any release of
     /// the tool writes.

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
-use super::{Desired, guard, labels};
+use super::{Desired, guard, jobs::append, labels};
 use crate::{
     stack::Stack,
     value::{
@@ -46,16 +46,13 @@ pub fn add_list(desired: &mut Desired, serials: &BTreeSet<Serial>) {
 }
 
 fn enforce(template: &mut Value, config_map: &str, stamp: &str) {
-    let push = |list: &mut Value, item: Value| {
-        list.as_array_mut().into_iter().for_each(|list| list.push(item.clone()))
-    };
     template["metadata"]["annotations"][STAMP] = json!(stamp);
     let items = json!([{ "key": LIST_KEY, "path": LIST_KEY }]);
     let source = json!({ "name": config_map, "items": items, "defaultMode": 0o444 });
-    push(&mut template["spec"]["volumes"], json!({ "name": VOLUME, "configMap": source }));
+    append(&mut template["spec"]["volumes"], [json!({ "name": VOLUME, "configMap": source })]);
     let etcd = &mut template["spec"]["containers"][0];
-    push(&mut etcd["volumeMounts"], json!({ "name": VOLUME, "mountPath": MOUNT, "readOnly": true }));
-    push(&mut etcd["args"], json!(format!("--{OPTION}={MOUNT}/{LIST_KEY}")));
+    append(&mut etcd["volumeMounts"], [json!({ "name": VOLUME, "mountPath": MOUNT, "readOnly": true })]);
+    append(&mut etcd["args"], [json!(format!("--{OPTION}={MOUNT}/{LIST_KEY}"))]);
 }
 
 fn encoded(serials: &BTreeSet<Serial>) -> String {

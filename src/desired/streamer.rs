@@ -49,8 +49,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["containers"] = json!([container]);
     spec["automountServiceAccountToken"] = json!(false);
     spec["terminationGracePeriodSeconds"] = json!(10);
-    disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES));
-    disk::clear_disk_request(spec);
+    disk::limit_without_request(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES);
     // Normally the old pod runs until the new one has caught up. With encryption, we stop the old pod right away.
     // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn key.
     let unavailable = u8::from(!backup.encrypt_to.is_empty());

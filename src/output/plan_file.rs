@@ -158,4 +158,15 @@ impl PlanFile {
     }
 }
 
-impl StoredPlan {}
+impl StoredPlan {
+    /// Whether `apply` has anything to do.
+    pub(crate) fn has_work(&self) -> bool {
+        has_work(&self.plan, self.unfinished.as_ref())
+    }
+}
+
+/// Returns true if `apply` has anything to do. An empty plan can still have work: if a run was interrupted after its
+/// last step took effect, `apply` must record that run as finished.
+pub(crate) fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
+    !plan.is_empty() || unfinished.is_some() || !plan.once.operations.is_empty()
+}

@@ -25,7 +25,7 @@ use crate::{
         object::ObjectKey,
         quantity::count,
     },
-    world::observed::{DryRun, Lookup, Observed},
+    world::observed::{DryRun, Lookup},
 };
 
 pub mod ambient;
@@ -100,7 +100,7 @@ pub fn run_preflight_checks(
         let dry_runs = CheckKind::DRY_RUNS.into_iter().zip([pod, pvc]);
         for (kind, object) in dry_runs {
             let Some(object) = object else { continue };
-            let (check, blocker) = check_dry_run(kind, &object.key, observed, adds_members);
+            let (check, blocker) = check_dry_run(context, kind, &object.key, adds_members);
             // Report an exceeded quota only once.
             let rejection = observed.dry_runs.get(&object.key).and_then(DryRun::rejection);
             let is_duplicate =
@@ -284,16 +284,11 @@ fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
 }
 
 /// Checks the dry run of a new pod or PVC.
-fn check_dry_run(check: CheckKind, key: &ObjectKey, observed: &Observed, adds_members: bool) -> Checked {
+fn check_dry_run(context: PlanContext<'_>, check: CheckKind, key: &ObjectKey, adds_members: bool) -> Checked {
+    let PlanContext { desired, observed, .. } = context;
     let kind = key.kind;
-    let is_own_namespace = |candidate: &ObjectKey| {
-        candidate.namespace.is_none() && key.namespace.as_ref() == Some(&candidate.name)
-    };
-    let namespace_exists = observed
-        .live
-        .objects
-        .iter()
-        .any(|(key, found)| is_own_namespace(key) && !matches!(found, Lookup::Absent));
+    let namespace_exists =
+        observed.live.objects.get(&desired.namespace.key).is_some_and(|found| !found.is_absent());
     match observed.dry_runs.get(key) {
         None if namespace_exists => unchecked(check, NOBODY_ASKED),
         None | Some(DryRun::NamespaceMissing) => unchecked(

@@ -261,12 +261,7 @@ impl Decision {
         let GuardContext { desired, observed, now, .. } = context;
         let (scope, mut intent) = scope_and_intent(context, needed_repairs, begun.clone());
         intent.scope = Some(scope.clone());
-        let recorded = observed
-            .live
-            .journal
-            .found()
-            .into_iter()
-            .flat_map(|journal| journal.guard.repairs_within(DAY, now));
+        let recorded = context.journal.guard.repairs_within(DAY, now);
         let added = needed_repairs.iter().filter_map(|needed| limits::counter_entry_for(context, needed));
         let counters: Vec<_> = recorded.cloned().chain(added).collect();
         let plan = plan(PlanInputs {

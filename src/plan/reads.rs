@@ -256,6 +256,7 @@ pub(crate) fn missing_reads(
     let live = &observed.live;
     let depends_on_snapshots = vanished::creates_empty_cluster(plan, live);
     let stops = stops::data_to_fetch(desired, observed, plan);
+    let has_applications = !desired.application_namespaces().is_empty();
     let mut reads = select_reads([
         (PeerConnections, stops.peer_connections),
         (Metrics, is_unhealthy && !stops.peer_connections && !done.contains(&PeerConnections)),
@@ -270,17 +271,10 @@ pub(crate) fn missing_reads(
         (Snapshots, depends_on_snapshots),
         (ReleasedVolumes, depends_on_snapshots || live.backup_pvc == Fetched::Absent),
         (BackupKeys, encryption::depends_on_private_keys(plan, desired, &observed.live, intent)),
+        (Policies, has_applications && applications::should_check(plan, intent)),
+        (Policies, check::ambient::has_policy_in_ambient_mode(desired, live)),
+        (Volumes, check::guard::enables_limited_volume_repair(desired, live)),
     ]);
-    let has_applications = !desired.application_namespaces().is_empty();
-    if has_applications && applications::should_check(plan, intent) {
-        reads.insert(Policies);
-    }
-    if check::ambient::has_policy_in_ambient_mode(desired, &observed.live) {
-        reads.insert(Policies);
-    }
-    if check::guard::enables_limited_volume_repair(desired, &observed.live) {
-        reads.insert(Volumes);
-    }
     reads.extend(stops.pod.map(Successor));
     reads.extend(deletes(plan).into_iter().map(PermissionToDelete));
     &reads - done

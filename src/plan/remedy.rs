@@ -276,7 +276,7 @@ fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Opti
                     restore: Some(Restore::unread_snapshot(newest.to_owned())),
                     ..Intent::default()
                 };
-                let look = Command::plan(intent.clone());
+                let look = Command::plan(intent);
                 let caveats = caveats::unread_volumes(context);
                 let what = match desired.stack.backup {
                     Some(_) => {
@@ -294,10 +294,7 @@ fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Opti
         };
         return Some(advice);
     }
-    let planned = PlannedAdvice::plan_with_needed_flags(
-        context,
-        Intent { restore: Some(Restore::Survivors), ..Intent::default() },
-    );
+    let planned = PlannedAdvice::plan_recovery(context);
     let lost = restore::describe_writes_only_in_wal(roster).map_or_default(|lost| message!(". {lost}", lost));
     Some(choices::advise_with_backup_choices(
         context,
@@ -324,10 +321,8 @@ fn advise_repair(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> 
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
         (true, false)
-            if !plain_plan
-                .blocked
-                .iter()
-                .any(|reason| is_resolved_by_flag(reason) || reason.is(Code::PvcLost)) =>
+            if !plain_plan.blocked.iter().any(is_resolved_by_flag)
+                && !plain_plan.is_blocked_by(Code::PvcLost) =>
         {
             return None;
         }
@@ -353,11 +348,8 @@ fn advise_repair(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> 
                 .map(Advice::from)
                 .or_else(|| unexplained::generic_advice(context, plain_plan))
         };
-        let is_unhealthy = planned
-            .plan
-            .blocked
-            .iter()
-            .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
+        let is_unhealthy =
+            planned.plan.is_blocked_by(Code::Unhealthy) || planned.plan.is_blocked_by(Code::MembersCut);
         return causes::advise_on_terminating_pvcs(context)
             .or_else(|| if is_unhealthy { other_fault() } else { None })
             .or_else(|| Some(planned.into_advice(purpose)));
@@ -406,9 +398,9 @@ impl PlannedAdvice {
     /// A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet. If someone has edited
     /// `data-folder`, the restore gets a `--take` too, because it must change that field.
     fn plan_with_needed_flags(context: PlanContext<'_>, mut intent: Intent) -> Self {
-        intent.adopt_restored |= intent.restore.is_some()
-            && restored::is_stateful_set_restored(context.desired, &context.observed.live);
         if intent.restore.is_some() {
+            intent.adopt_restored |=
+                restored::is_stateful_set_restored(context.desired, &context.observed.live);
             let bootstrap = context.observed.live.object(&context.desired.names.bootstrap());
             intent.take.extend(bootstrap.into_iter().flat_map(foreign_data_dir_field_owners));
         }
@@ -418,12 +410,12 @@ impl PlannedAdvice {
                 plan_without_advice(PlanInputs::new(context.desired, context.observed, &intent, context.now));
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
-            intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::CaLost));
+            intent.allow_new_certificates |= plan.is_blocked_by(Code::CaLost);
             // An unfinished `--maintain` needs every member, so it has to wait until the lost ones are replaced.
             intent.abandon |= !intent.replace.is_empty()
                 && !intent.maintain
                 && plan.resolved_intent.maintain
-                && plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
+                && plan.is_blocked_by(Code::Unhealthy);
             intent
                 .take
                 .extend(plan.blocked.iter().filter_map::<Owned, _>(causes::conflicting_replicas_field));
@@ -441,6 +433,12 @@ impl PlannedAdvice {
                 };
             }
         }
+    }
+
+    /// Plans `--recover`, with any flags that it needs.
+    fn plan_recovery(context: PlanContext<'_>) -> Self {
+        let intent = Intent { restore: Some(Restore::Survivors), ..Intent::default() };
+        Self::plan_with_needed_flags(context, intent)
     }
 
     /// Returns true if the plan starts members that are down.

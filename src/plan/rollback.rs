@@ -70,9 +70,7 @@ fn is_other_operation(plan: &Draft) -> bool {
 /// Returns the steps up to and including the last rolling restart, if the plan changes the pod template of a cluster
 /// that keeps its data.
 fn steps_of_rollout<'a>(plan: &'a Draft, desired: &Desired) -> Option<&'a [Step]> {
-    let changes = plan.changes.iter().filter(|change| change.key == desired.stateful_set.key);
-    let mut fields = changes.flat_map(|change| &change.fields);
-    if !fields.any(|field| field.path.starts_with("spec.template")) || is_other_operation(plan) {
+    if plan.changed_template_fields(desired).next().is_none() || is_other_operation(plan) {
         return None;
     }
     let last = plan.steps.iter().rposition(|step| step.rolling_restarts().next().is_some())?;

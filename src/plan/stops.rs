@@ -278,7 +278,7 @@ pub(super) fn check(
             plan.warnings.push(warning_about(&obstacle, &names.namespace));
         }
     }
-    if !is_blocked_by(plan, Code::Unhealthy) {
+    if !plan.is_blocked_by(Code::Unhealthy) {
         plan.blocked.extend(voters_without_kubelet(&stops, roster));
     }
 
@@ -296,10 +296,6 @@ pub(super) fn check(
     if !has_pod_check && let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod()) {
         plan.checks.push(admission_check(dry_run, observed.live.pod(&stop.name)));
     }
-}
-
-fn is_blocked_by(plan: &Draft, code: Code) -> bool {
-    plan.blocked.iter().any(|blocked| blocked.is(code))
 }
 
 /// Collects the evidence that is the same for every member. `assess_stops` fills in the pod and the PVC.
@@ -324,10 +320,10 @@ fn shared_evidence<'a>(
         trusted_finalizers: &desired.names.trusted_finalizers,
         now,
     };
-    if !is_blocked_by(plan, Code::PodRefused) && !is_blocked_by(plan, Code::Quota) {
+    if !plan.is_blocked_by(Code::PodRefused) && !plan.is_blocked_by(Code::Quota) {
         evidence.admission = dry_run;
     }
-    if !is_blocked_by(plan, Code::ExistingCertificate) {
+    if !plan.is_blocked_by(Code::ExistingCertificate) {
         evidence.trust_mismatch = mismatch::find_trust_mismatch(desired, observed);
         let reissued = secrets_issued_by(plan);
         for key in Side::BOTH.map(|side| desired.names.mounted(side)) {

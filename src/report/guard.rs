@@ -116,7 +116,7 @@ impl GuardStatus {
     /// Returns the guard's own metrics, plus the stack's metrics if they are recent.
     pub fn samples(&self, now: Timestamp) -> Vec<Sample> {
         let sample = |metric: Metric, value: f64| Sample::new(metric, &self.namespace, &self.stack, value);
-        let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
+        let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(is_set));
         let info = sample(metrics::GUARD_INFO, 1.0).with_label("version", env!("CARGO_PKG_VERSION"));
         let mut samples = vec![info.with_label("mode", self.mode.unwrap_or("unknown"))];
         if self.inactive.is_some() || self.observed_at.is_some() {

@@ -101,8 +101,8 @@ pub(crate) fn stack_file_samples(
     collected: Option<(&ClusterStatus, &[Sample])>,
 ) -> Vec<Sample> {
     let flag = |metric, is_set: bool| match stack {
-        Some(stack) => Sample::new(metric, &stack.namespace, &stack.name, u8::from(is_set).into()),
-        None => Sample { metric, labels: Vec::new(), value: u8::from(is_set).into() },
+        Some(stack) => Sample::new(metric, &stack.namespace, &stack.name, f64::from(is_set)),
+        None => Sample { metric, labels: Vec::new(), value: f64::from(is_set) },
     };
     let known = collected.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
     let mut result = vec![flag(READABLE, known.is_some()).with_label("file", file)];
@@ -126,7 +126,7 @@ pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
-    let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
+    let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(is_set));
     // Members that we cannot reach may still be serving clients.
     let is_known = !roster.serves_unseen() && live.pods.found().is_some();
     let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;

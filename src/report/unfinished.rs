@@ -32,7 +32,7 @@ pub struct Unfinished {
 
 /// Returns the unfinished run that this plan resumes, if any.
 pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished> {
-    let run = live.journal.found()?.run.as_ref().filter(|run| run.finished_at.is_none())?;
+    let run = live.journal.found()?.unfinished()?;
     // Abandoning a restore and resuming it both start the members, so the steps alone cannot tell the two apart.
     let abandons = run.resolved_intent.restore.is_some() && plan.resolved_intent.restore.is_none();
     if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {

@@ -29,6 +29,12 @@ pub use follow::{Followed, UnreadableEvents};
 pub use marker::{Marker, Mentioned};
 pub use request::{Note, Request, Review, Verdict};
 
+/// Returns the visible comments by `me` that begin with a marker, each with its marker.
+fn own_comments<'a>(notes: &'a [Note], me: &str) -> impl Iterator<Item = (&'a Note, Marker)> {
+    let own = notes.iter().filter(move |note| note.author == me && !note.is_hidden);
+    own.filter_map(|note| Some((note, Marker::read(&note.body)?)))
+}
+
 /// One stack's section of a comment.
 #[derive(Clone, Copy, Debug)]
 pub struct Part<'a> {

@@ -69,9 +69,8 @@ pub(crate) fn is_harmless_option(name: &str) -> bool {
 /// planning.
 pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let path = data_path(container).unwrap_or_default();
-    let variables = container["env"].as_array().into_iter().flatten();
-    let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
-    let parts = known.filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
+    let parts =
+        literal_variables(container).filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
     parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(variable_for_option)).collect()
 }
 
@@ -81,8 +80,7 @@ pub fn option(container: &Value, name: &str) -> Option<String> {
     let value = option_from_arguments(container, name)
         .or_else(|| variable(container, &variable_for_option(name)).map(str::to_owned))?;
     // Expand `$(NAME)` as Kubernetes does. Go backwards, because a variable can refer to earlier ones.
-    let variables = container["env"].as_array().into_iter().flatten().rev();
-    let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
+    let known = literal_variables(container).rev();
     Some(known.fold(value, |value, (name, expansion)| value.replace(&format!("$({name})"), expansion)))
 }
 
@@ -95,9 +93,7 @@ pub fn has_self_signed_peers(container: &Value) -> bool {
 
 /// Returns all options that the container spec sets, with their values.
 pub fn all_options(container: &Value) -> BTreeMap<String, String> {
-    let variables = container["env"].as_array().into_iter().flatten();
-    let named = variables.filter_map(|variable| variable["name"].as_str()?.strip_prefix("ETCD_"));
-    let named = named.map(|name| name.to_lowercase().replace('_', "-"));
+    let named = items(&container["env"]).filter_map(|variable| flag_of_variable(variable["name"].as_str()?));
     let flags = command_words(container).into_iter().filter_map(|word| {
         let flag = unquote(word).strip_prefix("--")?;
         Some(flag.split_once('=').map_or(flag, |(name, _)| name).to_owned())
@@ -206,6 +202,12 @@ pub fn data_path(container: &Value) -> Option<String> {
 /// Returns the port of the first URL in a comma-separated list.
 pub fn port_of(urls: &str) -> Option<u16> {
     urls.split(',').next()?.rsplit_once(':')?.1.parse().ok()
+}
+
+/// Returns the name and value of each `env` entry that has a `value`.
+fn literal_variables(container: &Value) -> impl DoubleEndedIterator<Item = (&str, &str)> {
+    let variables = container["env"].as_array().into_iter().flatten();
+    variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()))
 }
 
 /// The value of an environment variable.

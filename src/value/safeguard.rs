@@ -3,6 +3,8 @@
 //! For example, removing `backup.encrypt_to` only edits a CronJob, but that CronJob then stores plain snapshots. The step
 //! therefore gives up [`Safeguard::BackupEncryption`], and needs `--allow-delete Safeguard/backup-encryption`.
 
+use std::fmt;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -49,17 +51,8 @@ impl Safeguard {
 
     /// Returns the value of `--allow-delete` that allows a plan to give up this safeguard.
     pub fn allowance(self) -> Named {
-        let name = match self {
-            Safeguard::Auth => "auth",
-            Safeguard::AuthUsers => "auth-users",
-            Safeguard::BackupEncryption => "backup-encryption",
-            Safeguard::BackupHistory => "backup-history",
-            Safeguard::BackupKeyCheck => "backup-key-check",
-            Safeguard::Backups => "backups",
-            Safeguard::NetworkPolicy => "network-policy",
-            Safeguard::Revocations => "revocations",
-        };
-        Named { kind: Kind::Safeguard, name: name.to_owned() }
+        let name = fmt::from_fn(|f| self.serialize(f));
+        Named { kind: Kind::Safeguard, name: name.to_string() }
     }
 
     /// Says what giving up this safeguard means. The text completes "the plan ...", and must also be true if the

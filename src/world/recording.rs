@@ -150,7 +150,8 @@ impl Recording {
             let pods = live.pods.found().into_iter().flatten();
             pods.map(|pod| pod.revision.as_deref()).any(|name| name == Some(&revision.name))
         };
-        let template = |revision: &Revision| revision_to_stored(revision, current_template(live));
+        let template =
+            |revision: &Revision| revision_to_stored(revision, stateful_set_template(&live.objects));
         let password = |(name, found): (&String, &Lookup<Password>)| (name.clone(), found.found().cloned());
         Ok(Recording {
             stack: stack.to_owned(),
@@ -346,10 +347,6 @@ fn pvc_from_json(value: &Value) -> Option<Pvc> {
     let mut value = value.clone();
     value.as_object_mut()?.insert("version".to_owned(), json!(""));
     serde_json::from_value(value).ok()
-}
-
-fn current_template(live: &Live) -> Option<&Value> {
-    stateful_set_template(&live.objects)
 }
 
 fn stateful_set_template(objects: &BTreeMap<ObjectKey, Lookup<Object>>) -> Option<&Value> {

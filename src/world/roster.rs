@@ -82,17 +82,13 @@ impl<'a> Roster<'a> {
             let url = names.peer_url(ordinal);
             let mut listed = etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.membership.members);
             let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_pvc);
+            let rejection = observed.dry_runs.get(&names.pod(ordinal)).and_then(DryRun::rejection);
             let member = MemberFacts {
                 ordinal,
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
                 status: etcd_state.and_then(|etcd_state| etcd_state.statuses.get(&name)),
                 pod,
-                refusal: match observed.dry_runs.get(&names.pod(ordinal)) {
-                    Some(DryRun::Rejected { message, .. }) if pod.is_none() && ordinal < replicas => {
-                        Some(message)
-                    }
-                    _ => None,
-                },
+                refusal: if pod.is_none() && ordinal < replicas { rejection } else { None },
                 node: live
                     .nodes
                     .found()

@@ -39,9 +39,7 @@ pub type Segments<'a> = &'a mut dyn FnMut() -> Option<Result<Segment, Error>>;
 pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
     let mut others = history.base.read_other_buckets().ok_or(snapshot::Error::Unreadable)?;
-    let write_error = |reason| {
-        Error::from(snapshot::Error::Directory { dir: path.parent().unwrap_or(path).to_owned(), reason })
-    };
+    let write_error = |reason| Error::from(snapshot::Error::from_failed_write(path, reason));
     snapshot::write_atomically(path, |file| {
         let mut writer = Writer::new(file).map_err(write_error)?;
         let mut leased = BTreeSet::new();

@@ -349,7 +349,7 @@ impl Catalog {
         ))
     }
 
-    fn snapshot_at(&self, path: &str) -> Option<&StoredSnapshot> {
+    pub(super) fn snapshot_at(&self, path: &str) -> Option<&StoredSnapshot> {
         self.snapshots.iter().find(|snapshot| snapshot.path == Path::new(path))
     }
 

@@ -6,10 +6,10 @@
 
 use std::fmt;
 
-use jiff::{Timestamp, civil::DateTime, tz::Offset};
+use jiff::Timestamp;
 
 use crate::{
-    backup::snapshot::TIME,
+    backup::snapshot::{TIME, parse_time},
     value::{member::Id, recipient::ENCRYPTED},
 };
 
@@ -109,8 +109,4 @@ fn split_into_three_fields(name: &str) -> Option<[&str; 3]> {
 /// Rejects huge values, so that arithmetic on revisions cannot overflow.
 fn parse_revision(text: &str) -> Option<i64> {
     text.parse().ok().filter(|revision| *revision < i64::MAX / 2)
-}
-
-fn parse_time(text: &str, format: &str) -> Option<Timestamp> {
-    Offset::UTC.to_timestamp(DateTime::strptime(format, text).ok()?).ok()
 }

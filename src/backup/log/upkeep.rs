@@ -45,7 +45,7 @@ impl Log<'_> {
         for _ in 0..CATCH_UP_ATTEMPTS {
             let catalog = self.catalog().await?;
             let path = new.to_string();
-            let stored = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
+            let stored = catalog.snapshot_at(&path);
             if let Some((stored, timeline)) = stored.zip(catalog.timelines_with_base(&path).first()) {
                 return self.verify_timeline(timeline, stored, member, dir).await;
             }

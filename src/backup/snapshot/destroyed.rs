@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+use jiff::Timestamp;
 
-use super::{StoredSnapshot, TIME, marks::names_after};
+use super::{StoredSnapshot, TIME, marks::names_after, parse_time};
 use crate::value::install::InstallMark;
 
 /// The record of a `destroy` that deleted a stack's data.
@@ -62,13 +62,10 @@ impl DestroyMark {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        let time = |text| {
-            Some(DateTime::strptime(TIME, text).ok()?.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp())
-        };
         let mut parts = text.split('.');
         Some(DestroyMark {
-            at: time(parts.next()?)?,
-            since: time(parts.next()?)?,
+            at: parse_time(parts.next()?, TIME)?,
+            since: parse_time(parts.next()?, TIME)?,
             install: parts.next()?.to_owned(),
             kubernetes_cluster: parts.next().map(str::to_owned),
         })

@@ -18,6 +18,7 @@ use super::{
     foreign::{self, Checksum},
     listing::{DESCRIPTION, metadata_name},
     marks::names_after,
+    on_blocking_thread,
     partial::{self, parent_dir},
     proof_of, record_decryption, scratch,
 };
@@ -41,7 +42,7 @@ pub(crate) async fn save(plain: &Path, dir: &Path, public_keys: &[String]) -> Re
     let plain = plain.to_owned();
     let public_keys = public_keys.to_vec();
     on_blocking_thread(move || {
-        let dir_error = |reason| Error::Directory { dir: parent_dir(&to).to_owned(), reason };
+        let dir_error = |reason| Error::from_failed_write(&to, reason);
         let partial = partial::open(&to).map_err(dir_error)?;
         encrypt(&plain, partial.as_file(), &public_keys).map_err(dir_error)?;
         partial::replace_with(partial, &to).map_err(dir_error)?;
@@ -86,7 +87,7 @@ pub(crate) async fn open(file: &Path, scratch: &Path, private_keys: String) -> R
         }
         let unpacked = foreign::save_unpacked(&mut decrypted, &scratch, None, Checksum::Required);
         let unpacked = unpacked.map_err(|why| match why {
-            foreign::Unfit::Disk(reason) => Error::Directory { dir: parent_dir(&scratch).to_owned(), reason },
+            foreign::Unfit::Disk(reason) => Error::from_failed_write(&scratch, reason),
             why => damaged_file_error(&file, format!("it {why}")),
         })?;
         let copy = scratch.join(snapshot_name::plain(&name));
@@ -130,12 +131,6 @@ pub(crate) fn describe(file: &Path) -> Option<Described> {
 
 fn description_path(file: &Path) -> PathBuf {
     metadata_name(&file.to_string_lossy(), DESCRIPTION).into()
-}
-
-/// Runs slow work on another thread, so that a run can keep renewing its lock.
-async fn on_blocking_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
-    let done = tokio::task::spawn_blocking(work).await;
-    done.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
 }
 
 #[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]

@@ -8,7 +8,7 @@
 
 use std::{collections::BTreeMap, fmt::Display, fs, path::Path};
 
-use super::{Error, partial::parent_dir};
+use super::Error;
 use crate::value::{
     install::{Install, InstallMark},
     kubernetes_cluster::KubernetesCluster,
@@ -64,6 +64,5 @@ pub(crate) fn record_kubernetes_cluster(file: &Path, cluster: &KubernetesCluster
 }
 
 fn write(path: &str) -> Result<(), Error> {
-    let dir = parent_dir(Path::new(path)).to_owned();
-    fs::write(path, CONTENTS).map_err(|reason| Error::Directory { dir, reason })
+    fs::write(path, CONTENTS).map_err(|reason| Error::from_failed_write(Path::new(path), reason))
 }

@@ -92,7 +92,7 @@ fn delete_abandoned_partial_files(dir: &Path) {
 
 /// Renames the temporary file to `path` and syncs the directory. Never overwrites an existing file.
 pub fn rename_and_sync(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
-    let dir_error = |reason| Error::Directory { dir: parent_dir(path).to_owned(), reason };
+    let dir_error = |reason| Error::from_failed_write(path, reason);
     partial.persist_noclobber(path).map_err(|failed| match failed.error {
         error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
         error => dir_error(error),

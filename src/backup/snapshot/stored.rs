@@ -10,7 +10,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+use jiff::{Timestamp, civil::DateTime, tz::Offset};
 use serde::{Deserialize, Serialize};
 
 use super::TRAILER;
@@ -187,14 +187,18 @@ pub(super) fn file_name_prefix(namespace: &str, stack: &str) -> String {
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<StoredSnapshot> {
     let rest = name.strip_suffix(".db")?.strip_prefix(&file_name_prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
-    let time = DateTime::strptime(TIME, time).ok()?;
     Some(StoredSnapshot {
         path: PathBuf::from(name),
-        saved_at: time.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp(),
+        saved_at: parse_time(time, TIME)?,
         revision: revision.parse().ok()?,
         cluster_id: cluster_id.to_owned(),
         ..StoredSnapshot::default()
     })
+}
+
+/// Parses the UTC time in a file name.
+pub(crate) fn parse_time(text: &str, format: &str) -> Option<Timestamp> {
+    Offset::UTC.to_timestamp(DateTime::strptime(format, text).ok()?).ok()
 }
 
 /// Reads the SHA-256 in a snapshot's trailer, without verifying it.

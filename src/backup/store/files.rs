@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, path::PathBuf};
 
-use super::{Error, Location, Store};
+use super::{Error, Location, Store, file_error};
 use crate::{
     backup::{
         bucket::{self, Bucket},
@@ -105,8 +105,4 @@ impl Folder {
             }
         }
     }
-}
-
-fn file_error(path: PathBuf, reason: std::io::Error) -> Error {
-    Error::Log(bucket::Error::File { path, reason }.into())
 }

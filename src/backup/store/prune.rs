@@ -4,10 +4,9 @@ use std::path::Path;
 
 use jiff::Timestamp;
 
-use super::{Error, Location, Store};
+use super::{Error, Location, Store, file_error};
 use crate::{
     backup::{
-        bucket,
         log::{
             catalog::Catalog,
             retention::{Reason, Retention},
@@ -36,8 +35,9 @@ impl Store<'_> {
                 })
                 .await
             }
-            Location::Local(path) => snapshot::directory::delete(&path)
-                .map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into())),
+            Location::Local(path) => {
+                snapshot::directory::delete(&path).map_err(|reason| file_error(path, reason))
+            }
         }
     }
 

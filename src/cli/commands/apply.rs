@@ -31,11 +31,11 @@ use crate::{
     },
     output::{
         plan_file::StoredPlan,
-        render::{self, About, Detail, View},
+        render::{self, About, View},
     },
     plan::{Caller, destination::Database},
     report::{Outcome, unfinished},
-    value::message::{Message, message},
+    value::message::message,
 };
 
 mod chart;
@@ -236,8 +236,8 @@ enum PlanRound {
     Changed,
 }
 
-/// Shows a plan and checks everything except its allowances. Returns `None` if a `destroy` or `release` has nothing
-/// left to do.
+/// Shows a plan and checks everything except its allowances. Fails if the plan is blocked or differs from the approved
+/// plan. Returns `None` if a `destroy` or `release` has nothing left to do.
 fn show_and_check<'a>(
     pending: PendingApply<'a>,
     round: PlanRound,
@@ -246,19 +246,6 @@ fn show_and_check<'a>(
     global: &Global,
     output: &Output,
 ) -> Result<Option<Ready<'a>>, Exit> {
-    print_and_validate_plan(&pending, round, loaded, approving, global, output)?;
-    pending.ready().map_err(|why| report_not_ready(&why, None, approving, output))
-}
-
-/// Prints the plan. Fails if it is blocked or differs from the approved plan.
-fn print_and_validate_plan(
-    pending: &PendingApply<'_>,
-    round: PlanRound,
-    loaded: &StackFile,
-    approving: Approving<'_>,
-    global: &Global,
-    output: &Output,
-) -> Result<(), Exit> {
     let planned = &pending.planned;
     let plan = &planned.plan;
     let now = output.now();
@@ -276,7 +263,7 @@ fn print_and_validate_plan(
     if has_unseen_plan && round == PlanRound::First {
         output.say("The plan of this stack is now:");
     }
-    let mut text = render::plan(plan, view_without_hints(about, global.verbose), style);
+    let mut text = render::plan(plan, View::new(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
         && plan.once.operations.is_empty()
         && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
@@ -298,10 +285,16 @@ fn print_and_validate_plan(
     required_digest::require(loaded, arguments, planned.observed.live.journal.found(), output)?;
     pending.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
     approving.require_same_stack_and_cluster(loaded, plan, output)?;
-    let refuse = |what: String, help: Option<Message>| {
-        Events::of(arguments, output).report_stop("apply::not_in_the_plan", what, help)
-    };
-    consent::check_named_deletions(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
+    if let Some((what, help)) =
+        consent::explain_unneeded_allowance(&given, plan, &loaded.names(), unfinished.as_ref())
+    {
+        return Err(Events::of(arguments, output).report_stop(
+            "apply::not_in_the_plan",
+            what,
+            Some(help.into()),
+        ));
+    }
+    pending.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
 
 /// Reports why the run cannot start, unless the printed plan already explains that.
@@ -333,16 +326,5 @@ fn report_not_ready(
             plan::exit_code_for_plan(plan, &approving.possible_allowances(), Exit::Success)
         }
         (_, None) => output.error(why.to_string(), None),
-    }
-}
-
-/// Returns a view that suggests no next command, because `apply` is already running.
-fn view_without_hints(about: About<'_>, verbose: u8) -> View<'_> {
-    View {
-        about,
-        detail: Detail::from_verbosity(verbose),
-        made_namespace: false,
-        hint: None,
-        shared_warnings: &[],
     }
 }

@@ -303,10 +303,10 @@ fn format_snapshots(all: &[SnapshotRow<'_>], location: &str, now: Timestamp, sty
         let path = snapshot.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, path));
         if let Some(why) = snapshot.unreadable.as_ref().or(snapshot.unusable.as_ref()) {
-            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, why));
+            text += &style.line("  ", 4, why);
         }
         if let Some(reasons) = kept_for {
-            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, describe_reasons(reasons)));
+            text += &style.line("  ", 4, describe_reasons(reasons));
         }
     }
     if all.is_empty() && Cloud::of(location).is_none() {

@@ -143,7 +143,7 @@ fn format_table(found: &Changes, style: Style) -> String {
     let range =
         format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under_prefix_phrase());
     if found.rows.is_empty() {
-        return format!("{}\n", style.wrap("", 0, format!("No revision has {range}.")));
+        return style.line("", 0, format!("No revision has {range}."));
     }
     let has_times = found.rows.iter().any(|row| row.time.is_some());
     let width = up_to.to_string().len().max("revision".len());
@@ -160,10 +160,7 @@ fn format_table(found: &Changes, style: Style) -> String {
         String::new()
     };
     let have = if found.count == 1 { "has" } else { "have" };
-    format!(
-        "{text}\n{}\n",
-        style.wrap("", 0, format!("{} {have} {range}{hidden}.", count(found.count, "revision")))
-    )
+    text + "\n" + &style.line("", 0, format!("{} {have} {range}{hidden}.", count(found.count, "revision")))
 }
 
 fn format_keys(row: &Row) -> String {

@@ -1,6 +1,5 @@
 //! The `comment` command, which posts saved plans on a pull request.
 
-use super::plan::has_work;
 use std::{fmt::Display, fs::File, io, path::Path};
 
 use jiff::Timestamp;
@@ -10,11 +9,15 @@ use crate::{
         arguments::{Comment as Arguments, When},
         exit::Exit,
         files::plan_file,
-        pull_request::{CiJob, Wanted, comment_limit, non_empty_env, report_forge_error, write_comments},
+        non_empty_env,
+        pull_request::{CiJob, Wanted, comment_limit, report_forge_error, write_comments},
         terminal::output::Output,
     },
     clients::input,
-    output::{plan_file::PlanFile, render::Limit},
+    output::{
+        plan_file::{PlanFile, has_work},
+        render::Limit,
+    },
     review::{
         comment::{Body, CiRun, Followed, Marker, Missing, Part, State, UnreadableEvents, body},
         forge::{Error, Forge},

@@ -64,8 +64,8 @@ pub async fn drift(
 
 enum DriftOutcome {
     Compared(Box<StackDrift>),
-    /// The drift could not be determined. Holds a JSON array of diagnostics.
-    Unknown(Value),
+    /// The drift could not be determined. Holds the JSON diagnostics.
+    Unknown(Vec<Value>),
 }
 
 struct StackDrift {
@@ -85,7 +85,7 @@ async fn detect_drift(
 ) -> Result<DriftOutcome, kubernetes::Error> {
     let loaded = match &entry.loaded {
         Ok(loaded) => loaded,
-        Err(findings) => return Ok(DriftOutcome::Unknown(json!(findings))),
+        Err(findings) => return Ok(DriftOutcome::Unknown(findings.clone())),
     };
     let report_unknown = |reason: &str, help: Message| {
         output.error(format!("{}: {reason}", loaded.file), Some(help.clone()));
@@ -122,8 +122,8 @@ async fn detect_drift(
     Ok(DriftOutcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 
-fn error_diagnostics(reason: &Message, help: Option<Message>) -> Value {
-    json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
+fn error_diagnostics(reason: &Message, help: Option<Message>) -> Vec<Value> {
+    vec![json!({ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help })]
 }
 
 /// Parses the stack file that the last apply recorded.
@@ -149,8 +149,6 @@ fn exit_code(found: &DriftOutcome) -> Exit {
 fn outcome_to_json((file, found): &(String, DriftOutcome)) -> Value {
     match found {
         DriftOutcome::Compared(found) => render::drift_json(file, &found.stack, &found.since, &found.drift),
-        DriftOutcome::Unknown(findings) => {
-            render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice))
-        }
+        DriftOutcome::Unknown(findings) => render::json_without_drift(file, findings),
     }
 }

@@ -20,8 +20,7 @@ use crate::{
     engine::stack_file::StackFile,
     output::render,
     plan::{Allowances, Plan},
-    report::Unfinished,
-    value::message::{Message, message},
+    value::message::message,
 };
 
 mod one_file;
@@ -132,22 +131,16 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
     let printed = output.print_result(&text);
     let exit = options.exit_code(&planned);
     let planned = planned.map_err(|_| Exit::Error)?;
-    let refuse = |what: String, help: Option<Message>| output.error(what, help);
-    let names = planned.loaded.names();
-    consent::check_named_deletions(
+    let unneeded = consent::explain_unneeded_allowance(
         &options.allowances,
         planned.outline(),
-        &names,
+        &planned.loaded.names(),
         planned.unfinished.as_ref(),
-        refuse,
-    )?;
+    );
+    if let Some((what, help)) = unneeded {
+        return Err(output.error(what, Some(help.into())));
+    }
     Ok(exit.worse(printed))
-}
-
-/// Returns true if `apply` has anything to do. An empty plan can still have work: if a run was interrupted after its
-/// last step took effect, `apply` must record that run as finished.
-pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
-    !plan.is_empty() || unfinished.is_some() || !plan.once.operations.is_empty()
 }
 
 /// Returns the exit code for a plan. `if_applicable` is the code for a plan that can be applied: `Exit::Success`,

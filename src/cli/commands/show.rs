@@ -12,7 +12,7 @@ use crate::{
     },
     output::{
         plan_file::{Content, PlanFile},
-        render::{self, About, Detail, Hint, View},
+        render::{self, About, Hint, View},
     },
     plan::Allowances,
     stack::parse_stored,
@@ -46,13 +46,7 @@ fn as_text(saved: &PlanFile, target: &Target, verbose: u8, output: &Output) -> S
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");
             let about = About { file, permissions: &allowances, unfinished: stored.unfinished.as_ref() };
             let hint = (!crate::cli::is_automated()).then_some(Hint::Saved { target });
-            let view = View {
-                about,
-                detail: Detail::from_verbosity(verbose),
-                made_namespace: false,
-                hint,
-                shared_warnings: &[],
-            };
+            let view = View { hint, ..View::new(about, verbose) };
             format!("{}\n\n{}", style.wrap("", 0, line), render::plan(&stored.plan, view, style))
         }
         Content::NoPlan(diagnostics) => {
@@ -61,10 +55,9 @@ fn as_text(saved: &PlanFile, target: &Target, verbose: u8, output: &Output) -> S
                 .iter()
                 .filter_map(|diagnostic| diagnostic["summary"].as_str())
                 .map(Message::from_rendered);
-            let reasons: String = reasons
-                .map(|reason| format!("{}\n", style.wrap(&format!("{} ", style.bad("✗")), 2, reason)))
-                .collect();
-            format!("{}\n{reasons}", style.wrap("", 0, line))
+            let mark = format!("{} ", style.bad("✗"));
+            let reasons: String = reasons.map(|reason| style.line(&mark, 2, reason)).collect();
+            style.line("", 0, line) + &reasons
         }
     }
 }

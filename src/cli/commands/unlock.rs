@@ -61,12 +61,12 @@ fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
          run."
     );
     let style = output.stdout_style;
-    let lines = [
-        style.wrap("The lock is held by ", 2, format!("{identity}{since}.")),
-        style.wrap("", 0, liveness_text),
-    ];
-    let consequences = (liveness != Liveness::Over).then(|| style.wrap("", 0, consequences));
-    lines.into_iter().chain(consequences).map(|line| format!("{line}\n")).collect()
+    let mut text = style.line("The lock is held by ", 2, format!("{identity}{since}."));
+    text += &style.line("", 0, liveness_text);
+    if liveness != Liveness::Over {
+        text += &style.line("", 0, consequences);
+    }
+    text
 }
 
 fn require_confirmation(

@@ -3,6 +3,7 @@
 use std::{env, path::Path};
 
 use crate::{
+    cli::{is_automated, is_env_set},
     clients::input,
     plan::destination::Lifetime,
     value::{limit, route::SnapshotDirOrigin},
@@ -27,7 +28,7 @@ const CONTAINER_MARKERS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
 /// container.
 pub fn lifetime_of(dir: &Path, from: SnapshotDirOrigin) -> Lifetime {
     let is_default = from == SnapshotDirOrigin::Default;
-    if is_default && (crate::cli::is_automated() || CI_VARIABLES.into_iter().any(is_set)) {
+    if is_default && (is_automated() || CI_VARIABLES.into_iter().any(is_env_set)) {
         Lifetime::CiRunner
     } else if dir.starts_with(env::temp_dir()) {
         Lifetime::Temporary
@@ -38,17 +39,13 @@ pub fn lifetime_of(dir: &Path, from: SnapshotDirOrigin) -> Lifetime {
     }
 }
 
-fn is_set(variable: &str) -> bool {
-    env::var_os(variable).is_some_and(|value| !value.is_empty())
-}
-
 /// A volume that is mounted into a Docker container outlasts it. A volume in a Kubernetes pod is often an `emptyDir`.
 fn is_deleted_with_container(dir: &Path) -> bool {
     let is_on_volume = || {
         input::file("/proc/self/mounts", limit::SYSTEM_FILE)
             .is_ok_and(|mounts| is_below_mount(dir, &String::from_utf8_lossy(&mounts)))
     };
-    is_set("KUBERNETES_SERVICE_HOST")
+    is_env_set("KUBERNETES_SERVICE_HOST")
         || CONTAINER_MARKERS.iter().any(|marker| Path::new(marker).exists()) && !is_on_volume()
 }
 

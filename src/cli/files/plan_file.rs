@@ -40,7 +40,7 @@ impl Out {
     }
 
     /// Creates the output folders before planning starts. Fails if two plans would be saved to the same path.
-    pub fn prepare_dirs(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
+    pub fn prepare_dirs(&self, stack_files: &[Found], output: &Output) -> Result<(), Exit> {
         let Out::Directory(dir) = self else { return Ok(()) };
         let mut sources: BTreeMap<PathBuf, &Found> = BTreeMap::new();
         for file in stack_files {

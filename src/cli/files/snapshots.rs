@@ -143,11 +143,7 @@ pub async fn resolve_table(
     let restore = Intents { restore: Some(RestoreArg::Data(data)), ..Intents::default() };
     let found = resolve_restore(&restore, loaded, snapshot_dir, global, output).await?;
     let Intent { restore, copied_from, .. } = found.intent;
-    Ok(Resolved {
-        intent: Intent { restore, copied_from, ..intent },
-        warnings: found.warnings,
-        listed: found.listed,
-    })
+    Ok(Resolved { intent: Intent { restore, copied_from, ..intent }, ..found })
 }
 
 /// Tells the finder what it needs to know from the journal in order to locate `data`.

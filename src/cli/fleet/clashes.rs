@@ -12,7 +12,8 @@ fn has_same_name_and_namespace(stack: &Stack, other: &Stack) -> bool {
     stack.name == other.name && stack.namespace == other.namespace
 }
 
-fn has_different_context(stack: &Stack, other: &Stack) -> bool {
+/// Returns true if both stacks set `stack.context`, but to different values.
+pub fn has_different_context(stack: &Stack, other: &Stack) -> bool {
     matches!((&stack.context, &other.context), (Some(left), Some(right)) if left != right)
 }
 

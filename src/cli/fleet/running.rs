@@ -4,7 +4,7 @@ use std::path::Path;
 
 use futures::{StreamExt, stream};
 
-use super::{Entry, contexts};
+use super::{Entry, clashes, contexts};
 use crate::{
     cli::{
         arguments::Global,
@@ -59,7 +59,7 @@ pub async fn print_stacks_without_files(entries: &[Entry], global: &Global, outp
         let has_file = |namespace: &str, name: &str| {
             let mut stacks = entries.iter().filter_map(Entry::stack);
             stacks.any(|stack| {
-                (stack.context == *context || stack.context.is_none() || context.is_none())
+                !clashes::has_different_context(stack, &file.checked.stack)
                     && stack.namespace == namespace
                     && stack.name == name
             })

@@ -17,24 +17,10 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Fails if an `--allow` flag names something that the plan does not delete. Such a flag shows that the user
-/// expects a different plan.
+/// Returns an error message and a help text if an `--allow` flag names something that the plan does not delete. Such a
+/// flag shows that the user expects a different plan.
 ///
 /// The check is relaxed when resuming, because the interrupted run may already have deleted the PVC or object.
-pub fn check_named_deletions(
-    allowances: &Allowances,
-    plan: &Plan,
-    names: &Names,
-    unfinished: Option<&Unfinished>,
-    refuse: impl FnOnce(String, Option<Message>) -> Exit,
-) -> Result<(), Exit> {
-    match explain_unneeded_allowance(allowances, plan, names, unfinished) {
-        None => Ok(()),
-        Some((what, help)) => Err(refuse(what, Some(help.into()))),
-    }
-}
-
-/// Returns an error message and a help text if an `--allow` flag names something that the plan does not delete.
 pub fn explain_unneeded_allowance(
     allowances: &Allowances,
     plan: &Plan,
@@ -114,9 +100,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     } else if deletions.is_empty() && missing.rolls_back() {
         (rollback_prompt(plan), plan.stack.as_str())
     } else if deletions.is_empty() && missing.has_lasting_effect() {
-        let question =
-            format!("{} Type the stack's name, `{}`, to confirm:", restart_notice(plan), plan.stack);
-        (question.trim_start().to_owned(), plan.stack.as_str())
+        (name_prompt(&restart_notice(plan), &plan.stack).trim_start().to_owned(), plan.stack.as_str())
     } else if deletions.is_empty() {
         (format!("Apply this plan?{} Only `yes` will be accepted:", restart_notice(plan)), "yes")
     } else {
@@ -159,32 +143,26 @@ fn autoscaler_warning(pvcs: &[String]) -> String {
 
 /// Builds the prompt for a plan after which clients may see older data.
 fn rollback_prompt(plan: &Plan) -> String {
-    let stack = &plan.stack;
     if plan.replaces_lost_cluster() {
-        return format!(
-            "Clients get an EMPTY cluster, without the data of any earlier cluster. Type the stack's name, `{stack}`, to confirm:"
+        return name_prompt(
+            "Clients get an EMPTY cluster, without the data of any earlier cluster.",
+            &plan.stack,
         );
     }
-    format!(
-        "Clients may see older data: recent writes may be missing. The members' current data stays on their volumes.{} Type the stack's name, `{stack}`, to \
-         confirm:",
-        restart_notice(plan)
-    )
+    let what = "Clients may see older data: recent writes may be missing. The members' current data stays on \
+                their volumes.";
+    name_prompt(&format!("{what}{}", restart_notice(plan)), &plan.stack)
 }
 
 /// Builds the prompt for a plan that permanently deletes data or objects.
 fn deletion_prompt(deletions: &[String], plan: &Plan) -> String {
     let deletions = deletions.join(", and ");
-    let stack = &plan.stack;
     let older = if plan.grants().rolls_back() {
         " Clients may see older data: recent writes may be missing."
     } else {
         ""
     };
-    format!(
-        "This permanently deletes {deletions}.{older}{} Type the stack's name, `{stack}`, to confirm:",
-        restart_notice(plan)
-    )
+    name_prompt(&format!("This permanently deletes {deletions}.{older}{}", restart_notice(plan)), &plan.stack)
 }
 
 /// Describes the plan's restarts and downtime in a sentence with a leading space. Empty if there are neither.
@@ -245,6 +223,11 @@ fn destroy_or_release_prompt(end: Ending, deletions: &[String], stack: &str) -> 
             )
         }
     };
+    name_prompt(&what, stack)
+}
+
+/// Builds a prompt that says `what` will happen, and asks the user to type the stack's name.
+pub fn name_prompt(what: &str, stack: &str) -> String {
     format!("{what} Type the stack's name, `{stack}`, to confirm:")
 }
 

@@ -71,7 +71,7 @@ pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hel
 
 async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello, Error> {
     let has_identity = identity.is_some();
-    let tls = Tls::with_ca(PROBE_SERVER_NAME, None, identity)?;
+    let tls = Tls::with_verifier(PROBE_SERVER_NAME, Arc::new(AcceptAnyServer), identity)?;
     let stream = dial().await.map_err(|error| Error::Unreachable((&error).into()))?;
     // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
     let response = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
@@ -154,18 +154,9 @@ impl Tls {
     /// Creates a mutual TLS connector. The member's certificate must be valid for `server_name`, and signed by a CA
     /// in `credentials`.
     pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
-        Tls::with_ca(server_name, Some(&credentials.ca_pem), Some(client_identity(credentials)?))
-    }
-
-    /// Creates a connector that trusts `ca_pem`. If that is `None`, any server certificate is accepted.
-    fn with_ca(
-        server_name: &str,
-        ca_pem: Option<&str>,
-        identity: Option<CertifiedKey>,
-    ) -> Result<Tls, Error> {
-        let verifier = ca_pem
-            .map_or_else(|| Ok(Arc::new(AcceptAnyServer) as _), |pem| ca_verifier(parse_root_store(pem)?))?;
-        Tls::with_verifier(server_name, verifier, identity)
+        let identity = client_identity(credentials)?;
+        let verifier = ca_verifier(parse_root_store(&credentials.ca_pem)?)?;
+        Tls::with_verifier(server_name, verifier, Some(identity))
     }
 
     pub(super) fn with_verifier(

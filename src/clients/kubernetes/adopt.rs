@@ -106,7 +106,7 @@ impl Writer {
     /// [`Error::Stale`] if the object no longer exists or does not match `uid` and `version`.
     pub async fn adopt(&self, wanted: &Object, uid: &str, version: Option<&str>) -> Result<(), Error> {
         let key = &wanted.key;
-        let live = self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body;
+        let live = self.get_existing(key).await?;
         let text = |field: &str| live["metadata"][field].as_str().unwrap_or_default();
         if text("uid") != uid || version.is_some_and(|version| text("resourceVersion") != version) {
             return Err(Error::Stale(format!("`{key}` was recreated or modified")));

@@ -3,12 +3,17 @@
 use futures::future::join_all;
 use serde_json::Value;
 
-use super::{Reader, parse::metadata_field, path, secret};
+use super::{
+    Reader,
+    content::Content,
+    parse::{metadata_field, owners, true_condition},
+    path, secret,
+};
 use crate::{
     desired::{Names, job_pod_labels},
     value::{
         backup_problem::BackupProblem,
-        object::{Kind, Object, ObjectKey, items},
+        object::{Object, items},
         reason::{Phase, Reason},
     },
     world::observed::{FailedJob, Jobs},
@@ -18,9 +23,8 @@ impl Reader {
     /// Reads the stack's Jobs, and the problem that the last scheduled backup reported. Whatever cannot be read is left
     /// out. The roles in `deploy/` allow listing the pods, but not the Jobs.
     pub(crate) async fn scheduled_jobs(&self, names: &Names) -> (Jobs, Option<BackupProblem>) {
-        let list = async |path: String| match self.http.list_items(&path).await {
-            Ok(listed) => listed.found().cloned().unwrap_or_default(),
-            Err(_) => Vec::new(),
+        let list = async |path: String| {
+            self.http.list_all_pages(&path, Content::None, Some).await.unwrap_or_default()
         };
         let labels = job_pod_labels(names);
         // A Job without labels of its own gets those of its pods.
@@ -30,11 +34,8 @@ impl Reader {
             list(path::with_labels(&all_jobs, &labels))
         );
         let problem = last_problem(&pods);
-        let redacted = |pod: Value| {
-            let key = ObjectKey::new(Kind::Pod, &names.namespace, metadata_field(&pod, "name"));
-            secret::object(&key, pod, &Value::Null)
-        };
-        let pods: Vec<Object> = pods.into_iter().map(redacted).collect();
+        let pods: Vec<Object> =
+            pods.into_iter().map(|pod| secret::listed_pod(&names.namespace, pod)).collect();
         let events_of = async |pod: &Object| (pod.key.name.clone(), self.pod_and_pvc_events(pod).await);
         let start_events = join_all(pods.iter().filter(|pod| may_wait_for_volumes(pod)).map(events_of)).await;
         let failed = jobs.iter().filter_map(failed_job).collect();
@@ -54,9 +55,8 @@ fn may_wait_for_volumes(pod: &Object) -> bool {
 
 /// Parses a Job. Returns `None` unless it belongs to a CronJob and has failed.
 fn failed_job(job: &Value) -> Option<FailedJob> {
-    let owner = items(&job["metadata"]["ownerReferences"]).find(|owner| owner["kind"] == "CronJob")?;
-    let failure = items(&job["status"]["conditions"])
-        .find(|condition| condition["type"] == "Failed" && condition["status"] == "True")?;
+    let owner = owners(job).find(|owner| owner["kind"] == "CronJob")?;
+    let failure = true_condition(job, "Failed")?;
     Some(FailedJob {
         name: metadata_field(job, "name").to_owned(),
         cron_job: owner["name"].as_str()?.to_owned(),
@@ -66,9 +66,7 @@ fn failed_job(job: &Value) -> Option<FailedJob> {
 }
 
 fn last_problem(pods: &[Value]) -> Option<BackupProblem> {
-    let of_jobs = pods
-        .iter()
-        .filter(|pod| items(&pod["metadata"]["ownerReferences"]).any(|owner| owner["kind"] == "Job"));
+    let of_jobs = pods.iter().filter(|pod| owners(pod).any(|owner| owner["kind"] == "Job"));
     let containers = of_jobs.flat_map(|pod| items(&pod["status"]["containerStatuses"]));
     let ended = containers
         .filter(|container| container["name"] == "store")

@@ -16,6 +16,6 @@ impl Reader {
             let name = parse::metadata_field(body, "name").to_owned();
             Some(Budget { name, selector: body["spec"]["selector"].clone() })
         };
-        self.http.cached_or_fetch(&path, self.http.list_optional(&path, "PodDisruptionBudgets", budget)).await
+        self.http.list_optional_cached(&path, "PodDisruptionBudgets", budget).await
     }
 }

@@ -25,8 +25,7 @@ impl Reader {
     /// Captures the current resource versions as the starting point for [`Reader::wait_for_change`].
     pub(crate) async fn capture_watch_start(&self, names: &Names) -> Result<Since, Error> {
         let list_url = |key: ObjectKey| {
-            let collection = path::collection(key.kind, key.namespace.as_deref());
-            format!("{collection}?fieldSelector=metadata.name%3D{}", path::name(&key.name))
+            path::with_name(&path::collection(key.kind, key.namespace.as_deref()), &key.name)
         };
         let watch = async |list: String| {
             let response = self.http.ask(Method::GET, &format!("{list}&limit=1"), Content::Metadata).await?;

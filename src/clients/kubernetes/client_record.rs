@@ -2,11 +2,10 @@
 //!
 //! The write is a merge patch of that key alone, so it can never change the CA itself.
 
-use http::Method;
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{Error, Writer, content::Content, path, secret};
+use super::{Error, Writer, secret};
 use crate::value::{
     object::ObjectKey,
     revocation::{ClientCertificate, ClientRecord, RECORD_KEY},
@@ -27,7 +26,7 @@ impl Writer {
         certificates: &[ClientCertificate],
         now: Timestamp,
     ) -> Result<(), Error> {
-        let live = self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body;
+        let live = self.get_existing(key).await?;
         if live["immutable"] == true {
             return Ok(());
         }
@@ -40,7 +39,6 @@ impl Writer {
             "metadata": { "uid": live["metadata"]["uid"], "resourceVersion": live["metadata"]["resourceVersion"] },
             "data": secret::encode_data([(RECORD_KEY.to_owned(), record.to_json())].into()),
         });
-        let written = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&patch)).await;
-        written.map(drop).map_err(Error::stale_if_not_found)
+        self.merge_into_existing(key, &patch).await
     }
 }

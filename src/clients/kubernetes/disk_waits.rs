@@ -2,7 +2,7 @@
 
 use futures::future::{join, join_all};
 
-use super::{Reader, parse::metadata_field, path, secret};
+use super::{Reader, content::Content, parse::metadata_field, path, secret};
 use crate::{
     value::{
         object::{Kind, Object, ObjectKey, items},
@@ -31,14 +31,9 @@ impl Reader {
 
     /// Lists all pods of a namespace, whoever created them. Empty if they cannot be listed.
     pub(crate) async fn all_pods(&self, namespace: &str) -> Vec<Object> {
-        let Ok(listed) = self.http.list_items(&path::collection(Kind::Pod, Some(namespace))).await else {
-            return Vec::new();
-        };
-        let redacted = |pod: serde_json::Value| {
-            let key = ObjectKey::new(Kind::Pod, namespace, metadata_field(&pod, "name"));
-            secret::object(&key, pod, &serde_json::Value::Null)
-        };
-        listed.found().cloned().unwrap_or_default().into_iter().map(redacted).collect()
+        let path = path::collection(Kind::Pod, Some(namespace));
+        let pods = self.http.list_all_pages(&path, Content::None, Some).await.unwrap_or_default();
+        pods.into_iter().map(|pod| secret::listed_pod(namespace, pod)).collect()
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{Error, Reader, Writer, content::Content, path};
+use super::{Error, Reader, Writer, content::Content, parse::metadata_field, path};
 use crate::{
     desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
     value::object::{Kind, ObjectKey},
@@ -149,10 +149,9 @@ pub(super) fn parse_response(
 }
 
 fn parse_version(body: &Value, journal: &Journal) -> Version {
-    let metadata = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
     Version {
-        resource_version: metadata("resourceVersion"),
-        uid: metadata("uid"),
+        resource_version: metadata_field(body, "resourceVersion").to_owned(),
+        uid: metadata_field(body, "uid").to_owned(),
         is_migrated: !journal.needs_migration,
     }
 }

@@ -56,13 +56,7 @@ pub struct Held {
 pub struct Watch(Arc<Mutex<Option<SeenVersion>>>);
 
 /// How a Lease's resource version has changed while we watched it.
-#[derive(Default)]
-struct Activity {
-    unchanged_for: Duration,
-    /// Whether the version ever changed.
-    renewed: bool,
-}
-
+#[derive(Clone)]
 struct SeenVersion {
     version: Value,
     since: Instant,
@@ -72,18 +66,11 @@ struct SeenVersion {
 
 impl Watch {
     /// Notes the Lease's resource version, and returns what has been seen of its changes.
-    fn observe(&self, version: &Value) -> Activity {
+    fn observe(&self, version: &Value) -> SeenVersion {
         let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_new = seen.as_ref().is_none_or(|seen| seen.version != *version);
-        if is_new {
-            *seen = Some(SeenVersion {
-                version: version.clone(),
-                since: Instant::now(),
-                renewed: seen.is_some(),
-            });
-        }
-        seen.as_ref()
-            .map_or_default(|seen| Activity { unchanged_for: seen.since.elapsed(), renewed: seen.renewed })
+        let renewed = seen.take_if(|seen| seen.version != *version).is_some();
+        seen.get_or_insert_with(|| SeenVersion { version: version.clone(), since: Instant::now(), renewed })
+            .clone()
     }
 }
 
@@ -187,11 +174,11 @@ impl Writer {
         seconds: u32,
     ) -> Result<(), Error> {
         let LeaseHolder { identity: holder, until } = held;
-        let Activity { unchanged_for, renewed } = self.watch.observe(&body["metadata"]["resourceVersion"]);
+        let SeenVersion { since, renewed, .. } = self.watch.observe(&body["metadata"]["resourceVersion"]);
         let lease_seconds = body["spec"]["leaseDurationSeconds"].as_u64().unwrap_or_default();
         let seconds = u32::try_from(lease_seconds).unwrap_or_default().max(seconds);
         let duration = Duration::from_secs(u64::from(seconds));
-        let Some(remaining) = duration.checked_sub(unchanged_for).filter(|remaining| !remaining.is_zero())
+        let Some(remaining) = duration.checked_sub(since.elapsed()).filter(|remaining| !remaining.is_zero())
         else {
             return Ok(());
         };
@@ -224,7 +211,7 @@ impl Writer {
         let key = names.lease();
         let mut attempt = 0;
         loop {
-            let mut body = self.http.get(&path::object(&key)).await.map_err(Error::stale_if_not_found)?.body;
+            let mut body = self.get_existing(&key).await?;
             require_stack_label(names, &body)?;
             if !parse_held_lock(&body)
                 .is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken)
@@ -264,7 +251,7 @@ impl Writer {
                 Err(error) if error.is_stale() && attempt < 3 => error,
                 response => return response,
             };
-            body = self.http.get(&path::object(&lock.key)).await.map_err(Error::stale_if_not_found)?.body;
+            body = self.get_existing(&lock.key).await?;
             let is_unchanged = |field: &str| body.pointer(field) == lock.body.pointer(field);
             if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(is_unchanged) {
                 return Err(error);
@@ -295,7 +282,7 @@ impl Writer {
 
 /// Fails if the Lease lacks the stack's label. Such a Lease must never be modified.
 pub(super) fn require_stack_label(names: &Names, body: &Value) -> Result<(), Error> {
-    if body.pointer(&format!("/metadata/labels/{}", escaped_stack_label())) == Some(&json!(names.stack)) {
+    if body["metadata"]["labels"][STACK_LABEL] == names.stack {
         return Ok(());
     }
     Err(Error::AlreadyExists(format!(
@@ -303,11 +290,6 @@ pub(super) fn require_stack_label(names: &Names, body: &Value) -> Result<(), Err
          Delete it if nothing uses it, or choose another stack name",
         names.lease()
     )))
-}
-
-/// Escapes the stack label for use in a JSON pointer.
-fn escaped_stack_label() -> String {
-    STACK_LABEL.replace('/', "~1")
 }
 
 fn new_lease(names: &Names) -> Value {

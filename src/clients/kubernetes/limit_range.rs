@@ -19,9 +19,8 @@ impl Reader {
 impl Http {
     async fn limit_ranges(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = path::in_namespace("/api/v1", namespace, "limitranges");
-        let listed =
-            self.list_optional(&path, "LimitRanges", |range| range["spec"]["limits"].as_array().cloned());
-        Ok(self.cached_or_fetch(&path, listed).await?.map(|ranges| ranges.concat()))
+        let limits = |range: &Value| range["spec"]["limits"].as_array().cloned();
+        Ok(self.list_optional_cached(&path, "LimitRanges", limits).await?.map(|ranges| ranges.concat()))
     }
 
     /// If a LimitRange rejected a short-lived pod because its resource requests are too low, returns an adjusted

@@ -61,8 +61,7 @@ impl Http {
             let Some(token) = page["metadata"]["continue"].as_str().filter(|token| !token.is_empty()) else {
                 return Ok(all);
             };
-            let token: String = form_urlencoded::byte_serialize(token.as_bytes()).collect();
-            next_url = format!("{first_url}&continue={token}");
+            next_url = format!("{first_url}&continue={}", path::encoded(token));
         }
         let exceeded = limit::Exceeded(limit::KUBERNETES_LIST);
         Err(Error::Server(format!("cannot read the response for `{path}`: {exceeded}")))
@@ -88,5 +87,15 @@ impl Http {
             }
             listed => to_lookup_unless_fatal(listed.map(Some), |all| all),
         }
+    }
+
+    /// Like [`Http::list_optional`], but reuses the result if this connection shares responses.
+    pub async fn list_optional_cached<T: Clone + Send + Sync + 'static>(
+        &self,
+        path: &str,
+        what: &str,
+        keep: impl Fn(&Value) -> Option<T>,
+    ) -> Result<Lookup<Vec<T>>, Error> {
+        self.cached_or_fetch(path, self.list_optional(path, what, keep)).await
     }
 }

@@ -41,12 +41,7 @@ impl Reader {
     /// Lists the NetworkPolicies in a namespace.
     pub(crate) async fn network_policies(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = path::collection(Kind::NetworkPolicy, Some(namespace));
-        self.http
-            .cached_or_fetch(
-                &path,
-                self.http.list_optional(&path, "NetworkPolicies", |policy| Some(policy.clone())),
-            )
-            .await
+        self.http.list_optional_cached(&path, "NetworkPolicies", |policy| Some(policy.clone())).await
     }
 
     /// Returns the labels of each namespace, skipping namespaces that cannot be read.

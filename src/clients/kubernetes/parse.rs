@@ -1,6 +1,6 @@
 //! Converts the JSON of Kubernetes objects into the types in `world::observed`.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, str::FromStr};
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -24,6 +24,11 @@ fn string_at(value: &Value, pointer: &str) -> Option<String> {
     value.pointer(pointer)?.as_str().map(str::to_owned)
 }
 
+/// Parses the string at a JSON pointer. Returns `None` if the string is missing or invalid.
+pub fn parsed_at<T: FromStr>(value: &Value, pointer: &str) -> Option<T> {
+    value.pointer(pointer)?.as_str()?.parse().ok()
+}
+
 /// Returns a string field of an object's metadata, or an empty string if the field is missing.
 pub fn metadata_field<'a>(object: &'a Value, field: &str) -> &'a str {
     object["metadata"][field].as_str().unwrap_or_default()
@@ -37,8 +42,9 @@ fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
     value.pointer("/status/conditions")?.as_array()?.iter().find(|condition| condition["type"] == kind)
 }
 
-fn is_condition_true(value: &Value, kind: &str) -> bool {
-    condition(value, kind).is_some_and(|condition| condition["status"] == "True")
+/// Returns the object's condition of this type, if its status is `True`.
+pub fn true_condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
+    condition(value, kind).filter(|condition| condition["status"] == "True")
 }
 
 /// Parses a member's pod.
@@ -47,18 +53,18 @@ pub fn pod(value: &Value) -> Pod {
     Pod {
         name: name(value),
         uid: metadata_field(value, "uid").to_owned(),
-        created: string_at(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
-        ip: string_at(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
+        created: parsed_at(value, "/metadata/creationTimestamp"),
+        ip: parsed_at(value, "/status/podIP"),
         node: string_at(value, "/spec/nodeName"),
         phase: Phase::of(&value["status"]),
-        ready: is_condition_true(value, "Ready"),
+        ready: true_condition(value, "Ready").is_some(),
         unready_since: unready_since(value),
         exited_at: etcd_container(value, STATES)
             .and_then(last_termination)
-            .and_then(|ended| string_at(ended, "/finishedAt")?.parse().ok()),
+            .and_then(|ended| parsed_at(ended, "/finishedAt")),
         last_exit: etcd_container(value, STATES).and_then(last_exit),
         readiness_changed: condition(value, "Ready")
-            .and_then(|ready| string_at(ready, "/lastTransitionTime")?.parse().ok()),
+            .and_then(|ready| parsed_at(ready, "/lastTransitionTime")),
         missing_labels: Vec::new(),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         image: etcd_container(value, CONTAINERS).and_then(|container| string_at(container, "/image")),
@@ -90,12 +96,11 @@ fn unready_since(pod: &Value) -> Option<Timestamp> {
     if etcd_container(pod, STATES).is_some_and(|etcd| etcd["ready"] == true) {
         return None;
     }
-    let since = match condition(pod, "Ready") {
+    match condition(pod, "Ready") {
         Some(ready) if ready["status"] == "True" => None,
-        Some(ready) => string_at(ready, "/lastTransitionTime"),
-        None => string_at(pod, "/metadata/creationTimestamp"),
-    };
-    since?.parse().ok()
+        Some(ready) => parsed_at(ready, "/lastTransitionTime"),
+        None => parsed_at(pod, "/metadata/creationTimestamp"),
+    }
 }
 
 /// Sums the requests and limits of all containers, the pod itself and its overhead. This is an upper bound: a
@@ -238,7 +243,7 @@ fn listens_without_tls(value: &Value, side: Side) -> bool {
 fn last_oom_kill(pod: &Value) -> Option<Timestamp> {
     let ended = last_termination(etcd_container(pod, STATES)?)
         .filter(|ended| Reason::of(ended) == Reason::OOMKilled)?;
-    string_at(ended, "/finishedAt")?.parse().ok()
+    parsed_at(ended, "/finishedAt")
 }
 
 /// Parses the last exit in a container's status.
@@ -342,8 +347,8 @@ pub fn pvc(value: &Value) -> Pvc {
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         owners: owners(value).map(describe_owner).collect(),
         class: string_at(value, "/spec/storageClassName"),
-        requested: quantity_at(value, "/spec/resources/requests/storage"),
-        capacity: quantity_at(value, "/status/capacity/storage"),
+        requested: parsed_at(value, "/spec/resources/requests/storage"),
+        capacity: parsed_at(value, "/status/capacity/storage"),
         growing: parse_expansion::stage(value),
         expansion_failure: parse_expansion::failure(value),
         prunable: !missing_protection(value).is_empty(),
@@ -361,10 +366,6 @@ pub fn provisioner(pvc: &Value) -> Option<String> {
     keys.iter().find_map(|key| pvc["metadata"]["annotations"][key].as_str()).map(str::to_owned)
 }
 
-fn quantity_at(value: &Value, pointer: &str) -> Option<Quantity> {
-    string_at(value, pointer)?.parse().ok()
-}
-
 /// Parses a node.
 pub fn node(value: &Value) -> Node {
     let labels = &value["metadata"]["labels"];
@@ -378,7 +379,7 @@ pub fn node(value: &Value) -> Node {
     Node {
         name: name(value),
         zone: labels[ZONE].as_str().map(str::to_owned),
-        ready: is_condition_true(value, "Ready"),
+        ready: true_condition(value, "Ready").is_some(),
         schedulable: taints.iter().all(|taint| taint["effect"] == "PreferNoSchedule"),
         traits: Some(Traits { labels: label_pairs.collect(), taints }),
     }
@@ -394,11 +395,11 @@ pub fn volume(value: &Value) -> Volume {
             Some(format!("{}/{}", string_at(claim_ref, "/namespace")?, string_at(claim_ref, "/name")?))
         }),
         released: matches!(string_at(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
-        phase_since: string_at(value, "/status/lastPhaseTransitionTime").and_then(|time| time.parse().ok()),
+        phase_since: parsed_at(value, "/status/lastPhaseTransitionTime"),
         free: value.pointer("/status/phase") == Some(&json!("Available")) && claim_ref.is_none(),
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),
-        capacity: quantity_at(value, "/spec/capacity/storage"),
+        capacity: parsed_at(value, "/spec/capacity/storage"),
         access_modes: modes.filter_map(Value::as_str).map(str::to_owned).collect(),
         mode: string_at(value, "/spec/volumeMode").unwrap_or_else(|| "Filesystem".to_owned()),
         nodes: value.pointer("/spec/nodeAffinity/required").cloned().unwrap_or_default(),

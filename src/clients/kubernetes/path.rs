@@ -63,6 +63,11 @@ pub fn with_labels(collection: &str, labels: &BTreeMap<String, String>) -> Strin
     format!("{collection}?labelSelector={}", labels.join("%2C"))
 }
 
+/// The URL that lists only the object with this name. `collection` is the URL of all objects.
+pub fn with_name(collection: &str, object_name: &str) -> String {
+    format!("{collection}?fieldSelector=metadata.name%3D{}", name(object_name))
+}
+
 /// The URL of an object.
 pub fn object(key: &ObjectKey) -> String {
     format!("{}/{}", collection(key.kind, key.namespace.as_deref()), name(&key.name))

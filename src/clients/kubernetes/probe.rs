@@ -148,16 +148,14 @@ impl Reader {
                     part["message"].as_str().unwrap_or("no message")
                 )))
             });
-        let event = || async {
-            self.events(key, parse::metadata_field(pod, "uid")).await.first().map(ToString::to_string)
-        };
-        match cause {
-            Some(cause) => format!("the pod cannot run: {cause}"),
-            None => format!(
-                "the pod did not finish in time{}",
-                event().await.map(|event| format!(": {event}")).unwrap_or_default()
-            ),
+        if let Some(cause) = cause {
+            return format!("the pod cannot run: {cause}");
         }
+        let events = self.events(key, parse::metadata_field(pod, "uid")).await;
+        format!(
+            "the pod did not finish in time{}",
+            events.first().map_or_default(|event| format!(": {event}"))
+        )
     }
 }
 

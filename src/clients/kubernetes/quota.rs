@@ -14,9 +14,7 @@ impl Reader {
     /// Lists the quotas of a namespace, if we have permission.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = path::in_namespace("/api/v1", namespace, "resourcequotas");
-        self.http
-            .cached_or_fetch(&path, self.http.list_optional(&path, "quotas", |body| Some(parse_quota(body))))
-            .await
+        self.http.list_optional_cached(&path, "quotas", |body| Some(parse_quota(body))).await
     }
 }
 

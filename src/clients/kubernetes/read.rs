@@ -32,7 +32,7 @@ impl Reader {
     /// As [`Reader::live`].
     pub async fn target(&self) -> Result<Target, Error> {
         let found = self.get(&ObjectKey::cluster_wide(Kind::Namespace, "kube-system")).await;
-        let uid = |body: Value| body["metadata"]["uid"].as_str().unwrap_or_default().to_owned();
+        let uid = |body: Value| parse::metadata_field(&body, "uid").to_owned();
         Ok(Target { context: self.context.clone(), cluster_uid: to_lookup_unless_fatal(found, uid)? })
     }
 
@@ -73,9 +73,7 @@ impl Reader {
         let missing = missing.filter(|name| pods.iter().all(|pod| pod.name != *name));
         // Listing with a field selector avoids the need for the `get` permission.
         let all = path::collection(Kind::Pod, Some(&names.namespace));
-        let paths: Vec<String> = missing
-            .map(|name| format!("{all}?fieldSelector=metadata.name%3D{}", path::name(&name)))
-            .collect();
+        let paths: Vec<String> = missing.map(|name| path::with_name(&all, &name)).collect();
         for found in join_all(paths.iter().map(|path| self.http.list_items(path))).await {
             match found? {
                 Lookup::Found(bodies) => {
@@ -270,7 +268,8 @@ impl Reader {
     ///
     /// As [`Reader::live`].
     pub async fn nodes(&self) -> Result<Lookup<Vec<Node>>, Error> {
-        self.list(Kind::Node, "nodes", parse::node).await
+        let path = path::collection(Kind::Node, None);
+        self.http.list_optional_cached(&path, "nodes", |node| Some(parse::node(node))).await
     }
 
     /// Checks whether Karpenter's CRDs are installed. Unlike the nodes, API discovery is open to every user.
@@ -321,18 +320,9 @@ impl Reader {
 
     /// Reads a node. Uses a field selector, so that the `list` permission is enough.
     pub async fn node(&self, name: &str) -> Lookup<Node> {
-        let path = format!(
-            "{}?fieldSelector=metadata.name%3D{}",
-            path::collection(Kind::Node, None),
-            path::name(name)
-        );
-        match self.http.get(&path).await {
-            Ok(response) => match response.body.pointer("/items/0") {
-                Some(body) => Lookup::Found(parse::node(body)),
-                None => Lookup::Absent,
-            },
-            Err(error) => Lookup::Failed(error.to_string()),
-        }
+        let response = self.http.get(&path::with_name(&path::collection(Kind::Node, None), name)).await;
+        let first = response.map(|response| response.body.pointer("/items/0").cloned());
+        to_lookup(first, |body| parse::node(&body))
     }
 
     /// Whether nodes report allocatable ephemeral storage, based on a sample of up to ten. Almost all nodes do, so
@@ -365,20 +355,6 @@ impl Reader {
     /// Reads a path that many stacks need, reusing the response if this connection shares responses.
     async fn get_cached(&self, path: &str) -> Result<Value, Error> {
         self.http.cached_or_fetch(path, async { Ok(self.http.get(path).await?.body) }).await
-    }
-
-    /// Lists a cluster-scoped kind. `what` names the objects in error messages.
-    pub(super) async fn list<T>(
-        &self,
-        kind: Kind,
-        what: &str,
-        parse: fn(&Value) -> T,
-    ) -> Result<Lookup<Vec<T>>, Error>
-    where
-        T: Clone + Send + Sync + 'static,
-    {
-        let path = path::collection(kind, None);
-        self.http.cached_or_fetch(&path, self.http.list_optional(&path, what, |item| Some(parse(item)))).await
     }
 
     /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if we have permission.

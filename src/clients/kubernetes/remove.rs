@@ -32,7 +32,7 @@ impl Writer {
             // A failed `test` operation gives the same error as any invalid patch, so read the object to tell them
             // apart.
             Err(error @ Error::Invalid { .. }) => {
-                let live = self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body;
+                let live = self.get_existing(key).await?;
                 let metadata = &live["metadata"];
                 let is_unchanged = metadata["uid"] == uid && metadata["resourceVersion"] == version;
                 Err(if is_unchanged { error } else { Error::Stale(format!("`{key}` was modified")) })

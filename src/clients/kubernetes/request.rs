@@ -281,20 +281,15 @@ fn build_request(method: &Method, path: &str, content: &Content<'_>) -> Result<R
     } else {
         builder
     };
-    let request = match content {
+    let with_body = |builder: http::request::Builder, content_type: &str, value: &Value| {
+        builder.header(header::CONTENT_TYPE, content_type).body(Body::from(value.to_string().into_bytes()))
+    };
+    let request = match *content {
         Content::None | Content::Metadata => builder.body(Body::empty()),
-        Content::Json(value) | Content::JsonAs(value, _) => builder
-            .header(header::CONTENT_TYPE, "application/json")
-            .body(Body::from(value.to_string().into_bytes())),
-        Content::JsonPatch(value) => builder
-            .header(header::CONTENT_TYPE, "application/json-patch+json")
-            .body(Body::from(value.to_string().into_bytes())),
-        Content::Merge(value) => builder
-            .header(header::CONTENT_TYPE, "application/merge-patch+json")
-            .body(Body::from(value.to_string().into_bytes())),
-        Content::Apply(value) => builder
-            .header(header::CONTENT_TYPE, "application/apply-patch+yaml")
-            .body(Body::from(value.to_string().into_bytes())),
+        Content::Json(value) | Content::JsonAs(value, _) => with_body(builder, "application/json", value),
+        Content::JsonPatch(value) => with_body(builder, "application/json-patch+json", value),
+        Content::Merge(value) => with_body(builder, "application/merge-patch+json", value),
+        Content::Apply(value) => with_body(builder, "application/apply-patch+yaml", value),
     };
     request.map_err(|error| Error::Server(format!("invalid request: {error}")))
 }

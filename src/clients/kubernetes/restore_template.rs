@@ -22,7 +22,7 @@ impl Writer {
     pub async fn restore_template(&self, applied: &Object, uid: &str, revision: &str) -> Result<(), Error> {
         let key = &applied.key;
         let old = self.template_of_revision(key.namespace.as_deref().unwrap_or_default(), revision).await?;
-        let live = self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body;
+        let live = self.get_existing(key).await?;
         let mut reverted = revert::with_old_template(applied, &live, &old);
         let resource_version = Some(parse::metadata_field(&live, "resourceVersion").to_owned());
         let expect = Expect::Present { uid: uid.to_owned(), resource_version };
@@ -40,11 +40,8 @@ impl Writer {
 
     /// Reads a revision with `list`, which is the only permission that the shipped Roles grant for revisions.
     async fn template_of_revision(&self, namespace: &str, name: &str) -> Result<Value, Error> {
-        let path = format!(
-            "{}?fieldSelector=metadata.name%3D{}",
-            path::in_namespace("/apis/apps/v1", namespace, "controllerrevisions"),
-            path::name(name)
-        );
+        let path =
+            path::with_name(&path::in_namespace("/apis/apps/v1", namespace, "controllerrevisions"), name);
         let found =
             self.http.list_all_pages(&path, Content::None, |item| parse::revision(&item)).await?.pop();
         let gone = || Error::NotFound(format!("the ControllerRevision `{name}` no longer exists"));

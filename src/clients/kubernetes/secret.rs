@@ -158,6 +158,12 @@ pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
     Object { key: key.clone(), body }
 }
 
+/// Like [`object`], for a pod in the list of a namespace's pods.
+pub fn listed_pod(namespace: &str, body: Value) -> Object {
+    let key = ObjectKey::new(Kind::Pod, namespace, body["metadata"]["name"].as_str().unwrap_or_default());
+    object(&key, body, &Value::Null)
+}
+
 /// Redacts the values of annotations and environment variables that the stack did not set, and the arguments of
 /// hooks, probes and other people's containers. This covers the object itself and any Job or pod templates in it.
 ///

@@ -263,8 +263,7 @@ impl<'a> Member<'a> {
 }
 
 fn pod_key(pod: &Value) -> ObjectKey {
-    let text = |field: &str| pod["metadata"][field].as_str().unwrap_or_default();
-    ObjectKey::new(Kind::Pod, text("namespace"), text("name"))
+    ObjectKey::new(Kind::Pod, parse::metadata_field(pod, "namespace"), parse::metadata_field(pod, "name"))
 }
 
 /// Explains why a script did not run, shortening the container runtime's verbose errors.

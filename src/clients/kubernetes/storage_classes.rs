@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use super::{Error, Reader, parse::metadata_field};
+use super::{Error, Reader, parse::metadata_field, path};
 use crate::{
     value::object::Kind,
     world::observed::{Lookup, StorageClass},
@@ -26,7 +26,9 @@ pub(super) struct ListedClass {
 
 impl Reader {
     pub(super) async fn storage_classes(&self) -> Result<Lookup<Vec<ListedClass>>, Error> {
-        let bodies = self.list(Kind::StorageClass, "StorageClasses", Value::clone).await?;
+        let path = path::collection(Kind::StorageClass, None);
+        let bodies =
+            self.http.list_optional_cached(&path, "StorageClasses", |body| Some(body.clone())).await?;
         Ok(bodies.map(|bodies| parse_classes(&bodies)))
     }
 }

@@ -34,7 +34,7 @@ impl Reader {
             self.list_objects(Kind::PersistentVolumeClaim, key.namespace.as_deref()),
         );
         let service = |body: Value| {
-            let name = body["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+            let name = parse::metadata_field(&body, "name").to_owned();
             let namespace = key.namespace.clone();
             Object { key: ObjectKey { kind: Kind::Service, namespace, name }, body }
         };

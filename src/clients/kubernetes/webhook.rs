@@ -7,10 +7,11 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
-
-use super::Reader;
-use crate::{value::object::ObjectKey, world::observed::DryRun};
+use super::{Reader, parse::metadata_field};
+use crate::{
+    value::object::{ObjectKey, items},
+    world::observed::DryRun,
+};
 
 /// Whether the server's message says that a webhook could not be called or does not support dry runs.
 pub fn is_webhook_failure(message: &str) -> bool {
@@ -47,10 +48,9 @@ impl Reader {
         for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
             let path = format!("/apis/admissionregistration.k8s.io/v1/{}s", kind.to_lowercase());
             let Ok(response) = self.http.get(&path).await else { continue };
-            for item in response.body["items"].as_array().into_iter().flatten() {
-                let object = format!("{kind}/{}", item["metadata"]["name"].as_str().unwrap_or_default());
-                let names = item["webhooks"].as_array().into_iter().flatten();
-                let names = names.filter_map(|webhook| webhook.get("name").and_then(Value::as_str));
+            for item in items(&response.body["items"]) {
+                let object = format!("{kind}/{}", metadata_field(item, "name"));
+                let names = items(&item["webhooks"]).filter_map(|webhook| webhook["name"].as_str());
                 all.extend(names.map(|name| (name.to_owned(), object.clone())));
             }
         }

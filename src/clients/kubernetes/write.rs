@@ -75,8 +75,7 @@ impl Writer {
     pub async fn apply(&self, object: &Object, expect: &Expect) -> Result<Object, Error> {
         let body = match (object.key.kind, expect) {
             (Kind::Secret, Expect::Present { .. }) => {
-                let live =
-                    self.http.get(&path::object(&object.key)).await.map_err(Error::stale_if_not_found)?.body;
+                let live = self.get_existing(&object.key).await?;
                 secret::apply_body(object, &live)
             }
             _ => object.body.clone(),
@@ -102,7 +101,7 @@ impl Writer {
         let Expect::Present { uid, resource_version } = expect else {
             return self.apply(object, expect).await;
         };
-        let live = self.http.get(&path::object(&object.key)).await.map_err(Error::stale_if_not_found)?.body;
+        let live = self.get_existing(&object.key).await?;
         let version = &live["metadata"]["resourceVersion"];
         if live["metadata"]["uid"] != *uid {
             return Err(Error::Stale(format!("`{}` was recreated", object.key)));
@@ -202,8 +201,7 @@ impl Writer {
             "metadata": { "uid": uid, "resourceVersion": version },
             "spec": { "resources": { "requests": { "storage": size } } },
         });
-        let grown = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
-        grown.map(drop).map_err(Error::stale_if_not_found)
+        self.merge_into_existing(key, &body).await
     }
 
     /// Sets annotations on the object with this UID. Uses a merge patch. With server-side apply, every later apply
@@ -229,9 +227,7 @@ impl Writer {
         mut patch: Value,
     ) -> Result<(), Error> {
         patch["uid"] = json!(uid);
-        let body = json!({ "metadata": patch });
-        let annotated = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
-        annotated.map(drop).map_err(Error::stale_if_not_found)
+        self.merge_into_existing(key, &json!({ "metadata": patch })).await
     }
 
     /// Checks that the Secret with this UID still exists, or creates an empty Secret if `uid` is `None`.
@@ -245,7 +241,7 @@ impl Writer {
     pub async fn claim_secret(&self, object: &Object, uid: Option<&str>) -> Result<Claimed, Error> {
         let key = &object.key;
         let body = match uid {
-            Some(_) => self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body,
+            Some(_) => self.get_existing(key).await?,
             None => {
                 let path = path::collection(key.kind, key.namespace.as_deref());
                 let path = format!("{path}?fieldManager={FIELD_MANAGER}");
@@ -340,6 +336,17 @@ impl Writer {
 
     pub(super) async fn get_if_exists(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         self.http.get_if_exists(&path::object(key)).await
+    }
+
+    /// Reads an object that we have seen before. Fails with [`Error::Stale`] if the object was deleted.
+    pub(super) async fn get_existing(&self, key: &ObjectKey) -> Result<Value, Error> {
+        Ok(self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body)
+    }
+
+    /// Sends a merge patch for an object that we have seen before. Fails with [`Error::Stale`] if it was deleted.
+    pub(super) async fn merge_into_existing(&self, key: &ObjectKey, patch: &Value) -> Result<(), Error> {
+        let patched = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(patch)).await;
+        patched.map(drop).map_err(Error::stale_if_not_found)
     }
 }
 

@@ -60,8 +60,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     spec["serviceAccount"] = json!(account);
     spec["containers"] = json!([container]);
     if backup.is_some() {
-        disk::request(spec, disk::needed(spec, stack.etcd.quota));
-        disk::clear_disk_request(spec);
+        disk::limit_without_request(spec, stack.etcd.quota);
     }
     json!({
         "replicas": u8::from(!stack.hibernate),

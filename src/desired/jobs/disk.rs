@@ -59,6 +59,13 @@ pub fn clear_disk_request(spec: &mut Value) {
     }
 }
 
+/// Limits a pod to the disk space that a snapshot of size `bytes` needs, without reserving any of that space.
+pub fn limit_without_request(spec: &mut Value, bytes: u64) {
+    let size = needed(spec, bytes);
+    request(spec, size);
+    clear_disk_request(spec);
+}
+
 /// Returns a pod's `ephemeral-storage` request and limit.
 pub fn disk_request_and_limit(spec: &Value) -> [Option<Quantity>; 2] {
     ["requests", "limits"].map(|kind| spec["containers"][0]["resources"][kind][DISK].as_str()?.parse().ok())

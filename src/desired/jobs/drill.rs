@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     desired::{
-        Names,
+        Names, client_scheme,
         stateful_set::{self, SERVER_TLS},
     },
     stack::{ClientTls, Stack},
@@ -57,8 +57,7 @@ pub struct RestoredCluster {
 pub fn restored_cluster(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
     let data_dir = format!("{SHARED}/copy");
     let peers = "http://127.0.0.1:2580";
-    let is_plain = stack.tls.clients == ClientTls::Off;
-    let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
+    let clients = format!("{}://127.0.0.1:{COPY_PORT}", client_scheme(stack));
     let mut mounts = vec![shared_mount()];
     let mut volumes = Vec::new();
     let mut log_flag = None;
@@ -84,7 +83,7 @@ pub fn restored_cluster(stack: &Stack, names: &Names, file: &str) -> RestoredClu
         "--unsafe-no-fsync".to_owned(),
     ];
     arguments.extend(log_flag);
-    if !is_plain {
+    if stack.tls.clients != ClientTls::Off {
         let files = [("cert-file", "tls.crt"), ("key-file", "tls.key"), ("trusted-ca-file", "ca.crt")];
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={SERVER_TLS}/{file}")));
         arguments.push("--client-cert-auth=true".to_owned());

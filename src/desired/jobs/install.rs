@@ -56,9 +56,6 @@ pub fn add_variables(container: &mut Value, stack: &Stack, names: &Names) {
     if stack.token.is_none() {
         variables.push(from_bootstrap(TOKEN_VARIABLE, "initial-cluster-token"));
     }
-    if container["env"].is_null() {
-        container["env"] = json!([]);
-    }
     append(&mut container["env"], variables);
 }
 

@@ -4,6 +4,8 @@
 //! defragmentations, so members are defragmented one at a time, and only if all of them are healthy.
 //! <https://etcd.io/docs/v3.6/op-guide/maintenance/#defragmentation>
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 
 use super::schedule::{self, CLIENT_TLS, endpoints};
@@ -27,8 +29,7 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
             let timeout = format!("--command-timeout={}s", maintenance.timeout);
             // A NetworkPolicy may take a while to admit a new pod. etcdctl redials until it times out, so we give
             // the first check longer timeouts.
-            let first_check_timeouts =
-                ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", POLICY_DELAY.as_secs()));
+            let first_check_timeouts = timeout_flags(POLICY_DELAY);
             let mut check = vec!["endpoint", "health"];
             if ordinal + 1 == urls.len() {
                 check.extend(first_check_timeouts.iter().map(String::as_str));
@@ -46,6 +47,11 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
         "volumes": [schedule::operator_volume(stack, names)],
     });
     schedule::cron_job(stack, names, names.defragment(), &maintenance.defragment, pod)
+}
+
+/// Returns etcdctl's flags for the dial timeout and the command timeout.
+pub(super) fn timeout_flags(limit: Duration) -> [String; 2] {
+    ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", limit.as_secs()))
 }
 
 /// A container that runs one command of etcdctl, with the admin certificate.

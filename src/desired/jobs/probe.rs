@@ -13,7 +13,8 @@ use std::{
 use serde_json::{Value, json};
 
 use super::{
-    append, maintenance,
+    append,
+    maintenance::{self, timeout_flags},
     schedule::{self, CLIENT_TLS},
 };
 use crate::{
@@ -151,8 +152,7 @@ impl<'a> Sender<'a> {
 
     /// Returns the keys that the stack file lets the user read.
     pub fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
-        let (start, end) = Key::default().prefix_range();
-        let everything = vec![Keys { start, end }];
+        let everything = vec![Keys::prefix("")];
         let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
         let Some((auth, user)) = auth.zip(self.user) else { return everything };
         let Some(user) = auth.users.get(&user.name) else { return Vec::new() };
@@ -252,10 +252,6 @@ fn etcdctl_container(desired: &Desired, name: &str, command: &[&str], url: &str)
         *limit = json!(maintenance::CPU_LIMIT);
     }
     container
-}
-
-fn timeout_flags(limit: Duration) -> [String; 2] {
-    ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", limit.as_secs()))
 }
 
 /// A volume with the certificate, its key and the CAs. The Secret may have other keys, which the pod must not see.

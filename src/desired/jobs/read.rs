@@ -59,9 +59,7 @@ pub fn volume_reader_pod(
         "volumes": [{ "name": "incoming", "emptyDir": {} }, pvc],
     });
     // The pod holds one restored database of unknown size, so allow for the full quota.
-    let disk_limit = disk::needed(&spec, stack.etcd.quota);
-    disk::request(&mut spec, disk_limit);
-    disk::clear_disk_request(&mut spec);
+    disk::limit_without_request(&mut spec, stack.etcd.quota);
     spec["initContainers"] = json!([restore]);
     append(&mut spec["volumes"], volumes);
     schedule::configure_to_run_once(&mut spec, stack);

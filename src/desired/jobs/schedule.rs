@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::append;
 use crate::{
-    desired::{Names, labels, mesh, stateful_set},
-    stack::{ClientTls, Stack},
-    value::object::{Kind, Object, ObjectKey, items},
+    desired::{Names, client_scheme, labels, mesh, stateful_set},
+    stack::Stack,
+    value::object::{Kind, Object, ObjectKey},
 };
 
 /// Where the operator's certificate is mounted.
@@ -59,7 +60,7 @@ pub fn require_node(spec: &mut Value, node: &str) {
     // A node only has to match one of the terms.
     let by_name = json!({ "key": "metadata.name", "operator": "In", "values": [node] });
     for term in terms.as_array_mut().into_iter().flatten() {
-        term["matchFields"] = items(&term["matchFields"]).chain([&by_name]).cloned().collect();
+        append(&mut term["matchFields"], [by_name.clone()]);
     }
 }
 
@@ -102,8 +103,7 @@ pub fn endpoints(stack: &Stack, names: &Names) -> Vec<String> {
 
 /// The client URL of one member.
 pub fn endpoint(stack: &Stack, names: &Names, ordinal: usize) -> String {
-    let scheme = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
-    format!("{scheme}://{}:{}", names.client_host(ordinal), names.ports.client)
+    format!("{}://{}:{}", client_scheme(stack), names.client_host(ordinal), names.ports.client)
 }
 
 /// The volume with the operator's certificate.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use crate::{
-    desired::Names,
+    desired::{Names, client_scheme},
     stack::{ClientTls, Compaction, PeerTls, Stack},
     value::version::{self, Feature, Version},
 };
@@ -43,7 +43,7 @@ pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
 fn listen_arguments(stack: &Stack, names: &Names) -> Vec<String> {
     let ports = names.ports;
     let peers = if stack.tls.peers == PeerTls::Off { "http" } else { "https" };
-    let clients = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
+    let clients = client_scheme(stack);
     // etcd can serve HTTP and HTTPS on the same port.
     let urls = |scheme: &str| format!("{scheme}://0.0.0.0:{}", ports.client);
     let listen_urls = match stack.tls.accept_plain {

@@ -7,7 +7,7 @@ use super::{
     tls_volume_name,
 };
 use crate::{
-    desired::{DISK, Names},
+    desired::{DISK, Names, client_scheme},
     stack::{ClientTls, Provided, Stack},
     value::{
         certificate::Side,
@@ -106,7 +106,7 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     // etcdctl fails if an option is set by both a flag and a variable. We therefore only set `ETCDCTL_ENDPOINTS` if
     // the member does not use the default of TLS on port 2379.
     let is_plain = stack.tls.clients == ClientTls::Off;
-    let scheme = if is_plain { "http" } else { "https" };
+    let scheme = client_scheme(stack);
     let endpoints = (is_plain || names.ports.client != 2379)
         .then(|| value("ETCDCTL_ENDPOINTS", &format!("{scheme}://localhost:{}", names.ports.client)));
     let is_overridden = stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT);

@@ -177,23 +177,31 @@ impl<W: World> Run<'_, W> {
         expects: &Expects,
     ) -> Result<Option<Object>, Halt> {
         let key = &object.key;
-        let live = match self.read_live_object(key).await? {
-            Some(live) => live,
-            None if *expects == Expects::Absent => return Ok(None),
-            None => return Err(Halt::because(format!("`{key}` is gone"))),
+        let live = match expects {
+            Expects::Uid(uid) => return self.read_planned_object(key, uid).await.map(Some),
+            Expects::MadeBefore => Some(self.read_existing_object(key).await?),
+            Expects::Absent => self.read_live_object(key).await?,
         };
-        let stack = object.label(STACK_LABEL);
-        match expects {
-            Expects::Uid(uid) if live.uid() != Some(uid) => {
-                Err(Halt::because(format!("`{key}` was recreated after the plan was made")))
-            }
-            // An object with the stack's label is accepted. Such an object was created by an earlier step, or by a
-            // request whose response was lost.
-            Expects::Absent | Expects::MadeBefore if live.label(STACK_LABEL) != stack => {
-                Err(Halt::because(format!("`{key}` exists and does not belong to this stack")))
-            }
-            _ => Ok(Some(live)),
+        // An object with the stack's label is accepted. Such an object was created by an earlier step, or by a
+        // request whose response was lost.
+        if live.as_ref().is_some_and(|live| live.label(STACK_LABEL) != object.label(STACK_LABEL)) {
+            return Err(Halt::because(format!("`{key}` exists and does not belong to this stack")));
         }
+        Ok(live)
+    }
+
+    /// Reads the live object that the plan saw with this UID. Fails if it is gone or was recreated.
+    pub(super) async fn read_planned_object(&mut self, key: &ObjectKey, uid: &str) -> Result<Object, Halt> {
+        let live = self.read_existing_object(key).await?;
+        if live.uid() != Some(uid) {
+            return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
+        }
+        Ok(live)
+    }
+
+    /// Reads a live object. Fails if it does not exist.
+    pub(super) async fn read_existing_object(&mut self, key: &ObjectKey) -> Result<Object, Halt> {
+        self.read_live_object(key).await?.ok_or_else(|| Halt::because(format!("`{key}` is gone")))
     }
 
     /// Reads a live object. Returns `None` if it does not exist.

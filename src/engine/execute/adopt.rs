@@ -1,12 +1,9 @@
 //! Adopts an object that another tool created.
 
 use super::{Halt, Run, World, until::SOON};
-use crate::{
-    plan::Expects,
-    value::{
-        field::takeover::{self, Predecessor},
-        object::Object,
-    },
+use crate::value::{
+    field::takeover::{self, Predecessor},
+    object::Object,
 };
 
 impl<W: World> Run<'_, W> {
@@ -18,11 +15,8 @@ impl<W: World> Run<'_, W> {
         uid: &str,
         from: &[Predecessor],
     ) -> Result<(), Halt> {
-        let expects = Expects::Uid(uid.to_owned());
         self.retry_transient_failures(SOON, async |run| {
-            let Some(live) = run.read_expected_object(object, &expects).await? else {
-                return Err(Halt::because(format!("`{}` is gone", object.key)));
-            };
+            let live = run.read_planned_object(&object.key, uid).await?;
             require_planned_managers(object, &live, from)?;
             Ok(run.world.adopt(object, uid, live.resource_version()).await)
         })

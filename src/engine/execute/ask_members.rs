@@ -110,9 +110,8 @@ impl<W: World> Run<'_, W> {
     /// Returns all ordinals in the order to query them: the voter that responded last, then the members in the
     /// journal, then the rest.
     pub(super) fn ordinals_in_query_order(&self) -> Vec<usize> {
-        let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut ordinals: Vec<usize> = Vec::new();
-        for ordinal in self.answered.into_iter().chain(recorded).chain(0..ORDINALS) {
+        for ordinal in self.answered.into_iter().chain(self.recorded_ordinals()).chain(0..ORDINALS) {
             if !ordinals.contains(&ordinal) {
                 ordinals.push(ordinal);
             }
@@ -161,6 +160,16 @@ impl<W: World> Run<'_, W> {
         voters.retain(|ordinal| Some(*ordinal) != excluded);
         voters.sort_unstable();
         self.answered = voters.into_iter().cycle().nth(refusals);
+    }
+
+    /// Returns the ordinal of the voter that last returned the member list. Fails if there is none.
+    pub(super) fn last_voter(&self) -> Result<usize, Failure> {
+        self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))
+    }
+
+    /// Reads the status of the voter that last returned the member list.
+    pub(super) async fn status_of_last_voter(&self) -> Result<Status, Failure> {
+        self.world.status(self.last_voter()?).await
     }
 
     /// Returns the ordinal of a voter to send a request to, after checking that it can return the member list.

@@ -13,7 +13,7 @@ use crate::{
     plan::Wait,
     value::{
         command::Command,
-        member::{Member, MemberProblem, Membership, Role, Status},
+        member::{Member, MemberProblem, Membership, Role},
         message::message,
     },
     world::observed::Pod,
@@ -241,7 +241,7 @@ impl<W: World> Run<'_, W> {
         let Some(member) = membership.at(peer_url) else {
             return Err(Halt::because(format!("etcd no longer lists {name}")));
         };
-        let Some(Ok(voter_status)) = self.status_of_last_voter().await else {
+        let Ok(voter_status) = self.status_of_last_voter().await else {
             return Ok(Some("a voter to answer".to_owned()));
         };
         let Ok(status) = self.wait_until_applied(ordinal, voter_status.raft_index).await else {
@@ -260,11 +260,6 @@ impl<W: World> Run<'_, W> {
         }
         let problem = MemberProblem::from_status(&status, membership, member.id, voter_status.leader, due);
         Ok(problem.map(|problem| format!("{name} to be healthy: it {problem}")))
-    }
-
-    /// Reads the status of the voter that last returned the member list, if there is one.
-    async fn status_of_last_voter(&mut self) -> Option<Result<Status, Failure>> {
-        Some(self.world.status(self.answered?).await)
     }
 
     /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the

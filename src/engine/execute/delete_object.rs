@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     plan::{set_by_others, stays_because, takes_pvcs_along},
-    value::object::{Kind, Object, ObjectKey},
+    value::object::{Kind, Object, ObjectKey, items},
 };
 
 impl<W: World> Run<'_, W> {
@@ -73,7 +73,7 @@ impl<W: World> Run<'_, W> {
 
 /// Lists the object's finalizers as a suffix for a message. Returns an empty string if there are none.
 fn describe_finalizers(object: &Object) -> String {
-    let list = object.body.pointer("/metadata/finalizers").and_then(|list| list.as_array());
-    let names: Vec<&str> = list.into_iter().flatten().filter_map(|name| name.as_str()).collect();
+    let names: Vec<&str> =
+        items(&object.body["metadata"]["finalizers"]).filter_map(|name| name.as_str()).collect();
     if names.is_empty() { String::new() } else { format!("; remaining finalizers: {}", names.join(", ")) }
 }

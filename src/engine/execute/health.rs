@@ -247,11 +247,8 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads the active alarms from the voter that last returned the member list.
-    pub(super) async fn read_active_alarms(&mut self) -> Result<Vec<Alarm>, String> {
-        match self.answered {
-            Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
-            None => Err("no voter answers".to_owned()),
-        }
+    pub(super) async fn read_active_alarms(&self) -> Result<Vec<Alarm>, Failure> {
+        self.world.alarms(self.last_voter()?).await
     }
 }
 

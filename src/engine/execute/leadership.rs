@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures::future::join_all;
 
 use super::{
-    Failure, Halt, Run, World,
+    Halt, Run, World,
     until::{Deadline, PollOutcome, Probe, SOON, halt_unless_retryable, wait_timeout_error},
 };
 use crate::{
@@ -44,10 +44,7 @@ impl<W: World> Run<'_, W> {
         let mut followers = None;
         let moved = self.poll_until_done(Deadline::Refusals, SOON, async |run| {
             let membership = run.wait_for_member_list_excluding(stopping.ordinal).await?;
-            let leader = match run.answered {
-                Some(voter) => run.world.status(voter).await.map(|status| status.leader),
-                None => Err(Failure::NotNow("no voter answers".to_owned())),
-            };
+            let leader = run.status_of_last_voter().await.map(|status| status.leader);
             let reason = match leader {
                 Ok(leader) if leader == stopping.id => {
                     if followers.is_none() {
@@ -174,7 +171,7 @@ impl<W: World> Run<'_, W> {
         candidates: &[usize],
     ) -> Option<(usize, Id)> {
         let commit_index = self.world.status(leader).await.ok()?.raft_index;
-        let alarms = self.world.alarms(self.answered?).await.ok()?;
+        let alarms = self.read_active_alarms().await.ok()?;
         let has_alarm = |id: Id| alarms.iter().any(|alarm| alarm.member_id == id && !alarm.is_of_space());
         for ordinal in candidates {
             let can_lead = |member: &&Member| {

@@ -340,7 +340,7 @@ impl World for LiveWorld {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
-        self.send_member_request(ordinal, async |member| member.status().await).await?.or_fail(Failure::from)
+        self.send_member_request(ordinal, async |member| member.status().await).await
     }
 
     async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure> {
@@ -356,38 +356,41 @@ impl World for LiveWorld {
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
-        self.send_member_request(via, async |member| member.members(true).await).await?.or_fail(Failure::from)
+        self.send_member_request(via, async |member| member.members(true).await).await
     }
 
     async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
-        self.send_member_request(via, async |member| member.members(false).await)
-            .await?
-            .or_fail(Failure::from)
+        self.send_member_request(via, async |member| member.members(false).await).await
     }
 
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
-        self.send_member_request(via, async |member| member.alarms().await).await?.or_fail(Failure::from)
+        self.send_member_request(via, async |member| member.alarms().await).await
     }
 
     async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure> {
-        self.send_member_request(via, async |member| member.hash(revision).await)
-            .await?
-            .or_fail(Failure::from)
+        self.send_member_request(via, async |member| member.hash(revision).await).await
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let changing = self.send_member_request(via, async |member| member.change(change).await);
-        let changed = self.with_keepalive(async || self.require_lock().await, changing).await?;
-        // The first three errors may mean that the change has already been made. The next read will tell.
-        changed.or_fail(|error| match (change, error) {
-            (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
-            | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
-            | (Change::Promote(_), error @ etcd::Error::NotLearner) => Failure::Unknown(error.to_string()),
-            // A member that is re-added within a second of its removal would get its old ID, which etcd rejects.
-            (Change::AddLearner(_), error @ etcd::Error::MemberNotFound)
-            | (Change::MoveLeader(_), error @ etcd::Error::NotLeader) => Failure::NotNow(error.to_string()),
-            (_, error) => Failure::from(error),
-        })
+        let changing = async {
+            let Err(error) = self.client(via).await?.change(change).await else { return Ok(()) };
+            self.drop_client_on_connection_error(via, &error).await;
+            // The first three errors may mean that the change has already been made. The next read will tell.
+            Err(match (change, error) {
+                (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
+                | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
+                | (Change::Promote(_), error @ etcd::Error::NotLearner) => {
+                    Failure::Unknown(error.to_string())
+                }
+                // A member that is re-added within a second of its removal would get its old ID, which etcd rejects.
+                (Change::AddLearner(_), error @ etcd::Error::MemberNotFound)
+                | (Change::MoveLeader(_), error @ etcd::Error::NotLeader) => {
+                    Failure::NotNow(error.to_string())
+                }
+                (_, error) => Failure::from(error),
+            })
+        };
+        self.with_keepalive(async || self.require_lock().await, changing).await
     }
 
     async fn change_auth(
@@ -404,7 +407,7 @@ impl World for LiveWorld {
             None => None,
         };
         let ask = async |member: etcd::Client| member.change_auth(change, password.as_deref()).await;
-        self.send_member_request(via, ask).await?.or_fail(Failure::from)
+        self.send_member_request(via, ask).await
     }
 
     async fn keys_to_write(&self, via: usize, keys: &KeyRestore) -> Result<Vec<KeyWrite>, Failure> {
@@ -416,9 +419,7 @@ impl World for LiveWorld {
     }
 
     async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
-        self.send_member_request(via, async |member| member.write_keys(writes).await)
-            .await?
-            .or_fail(Failure::from)
+        self.send_member_request(via, async |member| member.write_keys(writes).await).await
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {

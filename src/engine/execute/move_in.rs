@@ -236,7 +236,7 @@ impl<W: World> Run<'_, W> {
             _ => Some(self.read_source_position(fence).await?),
         };
         if position_before.is_some_and(|position| position != copied.position)
-            || self.find_restored_data_dir(&copied.sha256).await?.is_none()
+            || !self.has_restored_data_dir(&copied.sha256).await?
         {
             return Ok(false);
         }

@@ -101,10 +101,7 @@ impl<W: World> Run<'_, W> {
     /// without volumes, also fails if a voter has writes that the saved snapshot lacks.
     async fn require_recovery_still_safe(&mut self) -> Result<(), Halt> {
         let stopped = |why: &str, next: Message| {
-            Err(Halt::Stopped {
-                reason: message!("{why}, so no member was stopped", why),
-                details: vec![next],
-            })
+            Err(Halt::with_details(message!("{why}, so no member was stopped", why), [next]))
         };
         if self.might_be_serving().await {
             return stopped(

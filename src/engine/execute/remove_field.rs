@@ -32,12 +32,7 @@ impl<W: World> Run<'_, W> {
         managers: &BTreeSet<String>,
     ) -> Result<(), Halt> {
         self.retry_transient_failures(SOON, async |run| {
-            let Some(live) = run.read_live_object(key).await? else {
-                return Err(Halt::because(format!("`{key}` is gone")));
-            };
-            if live.uid() != Some(uid) {
-                return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
-            }
+            let live = run.read_planned_object(key, uid).await?;
             let pointer = match find_field_state(&live, field, managers) {
                 FieldState::Gone => return Ok(Ok(())),
                 FieldState::At(pointer) => pointer,

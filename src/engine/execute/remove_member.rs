@@ -73,7 +73,7 @@ impl<W: World> Run<'_, W> {
     /// A damaged voter then cannot become the leader, and writes stay blocked until the last such voter is gone. That
     /// also holds for a resumed run, which can no longer compare the data of a voter that was removed.
     async fn try_correct_alarms(&mut self, membership: &Membership) -> Result<(), Failure> {
-        let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
+        let via = self.last_voter()?;
         let raised = self.world.alarms(via).await?;
         let blamed = self.find_damage(membership, &raised).await.blame(&raised, |id| membership.contains(id));
         for alarm in blamed.iter().filter(|alarm| !raised.contains(alarm)) {
@@ -153,7 +153,7 @@ impl<W: World> Run<'_, W> {
 
     /// Makes one attempt to clear the matching alarms, through the voter that last responded.
     async fn try_clear_alarms(&mut self, should_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
-        let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
+        let via = self.last_voter()?;
         let raised = self.world.alarms(via).await?;
         for alarm in raised.iter().filter(|alarm| should_clear(alarm)) {
             self.world.change(via, &Change::Disarm(alarm.clone())).await?;

@@ -140,8 +140,7 @@ impl<W: World> Run<'_, W> {
     /// Returns the local member list of the first recorded voter that responds with our cluster ID. The list is not
     /// confirmed by a quorum.
     async fn local_member_list(&mut self) -> Option<Membership> {
-        let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
-        for ordinal in recorded.collect::<Vec<_>>() {
+        for ordinal in self.recorded_ordinals() {
             if let Ok(membership) = self.world.members_applied(ordinal).await
                 && Some(membership.cluster_id) == self.journal.cluster_id
             {

@@ -193,10 +193,7 @@ impl<W: World> Run<'_, W> {
 
     /// Reads the pod template's status without waiting for the controller. Fails if the StatefulSet is gone.
     pub(super) async fn read_template_status(&mut self) -> Result<Template, Halt> {
-        let key = self.names.stateful_set();
-        let Some(live) = self.read_live_object(&key).await? else {
-            return Err(Halt::because(format!("`{key}` is gone")));
-        };
+        let live = self.read_existing_object(&self.names.stateful_set()).await?;
         let number = |pointer: &str| live.body.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
         Ok(Template {
             settled: number("/status/observedGeneration") >= number("/metadata/generation"),

@@ -102,7 +102,7 @@ impl<W: World> Run<'_, W> {
     /// Sends the snapshot to the holder pod while the members are still running, so that an unreadable snapshot
     /// causes no downtime. Does nothing if an earlier run has already restored the snapshot.
     pub(super) async fn stage_snapshot(&mut self, file: &SnapshotFile, pod: &Object) -> Result<(), Halt> {
-        if self.find_restored_data_dir(&file.sha256).await?.is_some() {
+        if self.has_restored_data_dir(&file.sha256).await? {
             return Ok(());
         }
         match self.deliver_snapshot(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
@@ -171,7 +171,7 @@ impl<W: World> Run<'_, W> {
         pod: &Object,
     ) -> Result<(), Halt> {
         let file = snapshot.cloned().map_or_else(|| self.snapshot_to_restore(), Ok)?;
-        if self.find_restored_data_dir(&file.sha256).await?.is_none() {
+        if !self.has_restored_data_dir(&file.sha256).await? {
             let pvc_uid = self.prepare_restore_pvc(pvc).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
             if let Some(held) = self.read_live_object(&holder_pod_key(self.names)).await?
@@ -203,18 +203,18 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Returns the unused data directory into which this snapshot was restored. Returns `None` if there is none, or
-    /// if the first member's PVC has been deleted or recreated since.
-    pub(super) async fn find_restored_data_dir(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
-        let Some(pvc) = self.read_member_pvc(0).await? else { return Ok(None) };
-        let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
+    /// Whether this snapshot was restored into a data directory that is still unused. Returns false if the first
+    /// member's PVC has been deleted or recreated since.
+    pub(super) async fn has_restored_data_dir(&mut self, sha256: &str) -> Result<bool, Halt> {
+        let Some(pvc) = self.read_member_pvc(0).await? else { return Ok(false) };
+        let has_snapshot = |dormant: &DormantCluster| {
             dormant.bootstrap.as_ref().is_some_and(|bootstrap| {
                 dormant.is_new
                     && bootstrap.snapshot.as_deref() == Some(sha256)
                     && bootstrap.pvc_uid.as_ref() == Some(&pvc.uid)
             })
         };
-        Ok(self.journal.dormant_clusters.iter().find(has_snapshot).map(|(data_dir, _)| data_dir.clone()))
+        Ok(self.journal.dormant_clusters.values().any(has_snapshot))
     }
 
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes

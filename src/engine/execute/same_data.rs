@@ -16,8 +16,8 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn require_voters_have_same_data(&mut self) -> Result<(), Halt> {
         let membership = self.wait_for_member_list().await?;
         let voters = self.voter_ordinals(&membership);
-        let statuses = join_all(voters.iter().map(async |voter| self.world.status(*voter).await)).await;
-        let Some(revision) = statuses.iter().flatten().map(|status| status.revision).min() else {
+        let statuses = self.read_statuses(&voters).await;
+        let Some(revision) = statuses.iter().map(|(_, status)| status.revision).min() else {
             return Ok(());
         };
         self.report_waiting_for("members to compare their data".to_owned());
@@ -27,10 +27,9 @@ impl<W: World> Run<'_, W> {
             join_all(voters.iter().map(async |voter| self.world.hash(*voter, revision).await.ok())).await;
         let known: Vec<(usize, DataHash)> =
             voters.into_iter().zip(hashes).filter_map(|(voter, hash)| Some((voter, hash?))).collect();
-        let differ =
-            |left: &DataHash, right: &DataHash| left.compacted == right.compacted && left.hash != right.hash;
         for (voter, hash) in &known {
-            if let Some((other_voter, _)) = known.iter().find(|(_, other_hash)| differ(hash, other_hash)) {
+            if let Some((other_voter, _)) = known.iter().find(|(_, other_hash)| hash.contradicts(*other_hash))
+            {
                 let name = self.names.member(*voter);
                 let other_name = self.names.member(*other_voter);
                 return Err(Halt::because(message!(

@@ -104,17 +104,6 @@ impl Handle {
 
     /// Returns a `LockWait` that waits for the guard, but not for another user.
     pub(crate) fn guard_lock_wait<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
-        let cluster = &self.cluster;
-        let clock = self.clock.local_clock();
-        let who = &self.who;
-        LockWait {
-            cluster,
-            clock,
-            names,
-            who,
-            guard_timeout: YIELD_TIMEOUT,
-            user_timeout: Duration::ZERO,
-            pause,
-        }
+        LockWait { handle: self, names, guard_timeout: YIELD_TIMEOUT, user_timeout: Duration::ZERO, pause }
     }
 }

@@ -5,8 +5,9 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, sleep};
 
+use super::Handle;
 use crate::{
-    clients::kubernetes::{Cluster, Error},
+    clients::kubernetes::Error,
     desired::Names,
     report::short_name,
     world::observed::guard::{Pause, is_guard},
@@ -17,10 +18,8 @@ const GUARD_PAUSE: SignedDuration = SignedDuration::from_mins(5);
 
 /// The parameters for waiting on one stack's lock.
 pub struct LockWait<'a> {
-    pub cluster: &'a Cluster,
-    pub clock: fn() -> Timestamp,
+    pub handle: &'a Handle,
     pub names: &'a Names,
-    pub who: &'a str,
     /// How long to wait while a guard holds the lock.
     pub guard_timeout: Duration,
     /// How long to wait while another user's run holds the lock.
@@ -65,12 +64,13 @@ impl LockWait<'_> {
 
     /// Pauses the guard, unless it is already paused for long enough. The guard stops after its current step.
     async fn ask_guard_to_yield(&self) -> Result<(), Error> {
-        let now = self.cluster.reader().to_server_time((self.clock)());
+        let now = self.handle.now();
         let until = now.saturating_add(GUARD_PAUSE).unwrap_or(Timestamp::MAX);
         let is_long_enough = |pause: &Pause| pause.until.duration_since(now) > GUARD_PAUSE / 2;
         let extend = |old: Option<Pause>| {
-            old.filter(is_long_enough).or_else(|| Some(Pause { until, by: short_name(self.who).to_owned() }))
+            old.filter(is_long_enough)
+                .or_else(|| Some(Pause { until, by: short_name(self.handle.who()).to_owned() }))
         };
-        self.cluster.writer().change_pause(self.names, extend).await.map(drop)
+        self.handle.writer().change_pause(self.names, extend).await.map(drop)
     }
 }

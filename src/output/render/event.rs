@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     plan::Ending,
-    report::{Event, Outcome, RecoveryHint, Report},
+    report::{self, Event, Outcome, RecoveryHint, Report},
     value::{
         command::{Command, Target},
         message::Message,
@@ -22,17 +22,18 @@ type NextCommand = (&'static str, &'static str);
 /// the run, and the command that shows the remaining steps.
 pub(super) struct RunWording {
     pub(super) done: &'static str,
-    pub(super) resume: NextCommand,
+    resume: NextCommand,
     inspect: NextCommand,
 }
 
 pub(super) fn run_wording(end: Option<Ending>) -> RunWording {
-    let (done, resume, inspect) = match end {
-        None => ("Applied", "apply", "plan"),
-        Some(Ending::Destroy) => ("Destroyed", "destroy", "plan --destroy"),
-        Some(Ending::Release) => ("Released", "release", "plan --release"),
+    let (done, inspect) = match end {
+        None => ("Applied", "plan"),
+        Some(Ending::Destroy) => ("Destroyed", "plan --destroy"),
+        Some(Ending::Release) => ("Released", "plan --release"),
     };
-    RunWording { done, resume: (resume, "to resume"), inspect: (inspect, "to see what is left and why") }
+    let resume = (report::command(end), "to resume");
+    RunWording { done, resume, inspect: (inspect, "to see what is left and why") }
 }
 
 /// The width of the column that shows a step's duration.
@@ -155,7 +156,7 @@ pub(super) fn recovery_options(
     end: Option<Ending>,
     resume: &[String],
 ) -> Vec<(&'static str, Command)> {
-    let (verb, _) = run_wording(end).resume;
+    let verb = report::command(end);
     let resume = Command::tool(verb).quoted_args(resume.to_vec());
     let back = match recovery_hint {
         None => None,

@@ -13,11 +13,7 @@ pub fn foreign_fields_section(plan: &Plan, style: Style) -> String {
 
 fn render_foreign_field(foreign: &Foreign, style: Style) -> String {
     let first = format!("  {} {}  ", style.mind("!"), escaped(&foreign.key));
-    format!(
-        "{}\n{}\n",
-        style.wrap(&first, 6, &foreign.field),
-        style.wrap("      ", 8, owner_and_outcome(foreign))
-    )
+    style.line(&first, 6, &foreign.field) + &style.line("      ", 8, owner_and_outcome(foreign))
 }
 
 /// Describes who set a foreign field, and whether the plan keeps it.

@@ -55,8 +55,7 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
     let spinner = SPINNER[elapsed.subsec_millis() as usize * SPINNER.len() / 1000];
     let time = format_duration(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
     let waiting = waiting_for.map_or_default(|what| format!(", waiting for {what}"));
-    let title = style.wrap(&format!(" {spinner} "), 6, title);
-    format!("{title}\n{}\n", style.wrap("      ", 6, format!("{time}{waiting}")))
+    style.line(&format!(" {spinner} "), 6, title) + &style.line("      ", 6, format!("{time}{waiting}"))
 }
 
 /// Renders a transfer with a progress bar.

@@ -60,6 +60,14 @@ pub struct View<'a> {
     pub shared_warnings: &'a [&'a Warning],
 }
 
+impl<'a> View<'a> {
+    /// Returns a view that suggests no next command and leaves out no warnings. `verbosity` is the number of `-v` flags.
+    pub(crate) fn new(about: About<'a>, verbosity: u8) -> Self {
+        let detail = Detail::from_verbosity(verbosity);
+        View { about, detail, made_namespace: false, hint: None, shared_warnings: &[] }
+    }
+}
+
 /// The arguments for the suggested command that applies a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hint<'a> {
@@ -105,9 +113,14 @@ pub fn incomplete_plan_warning(plan: &Plan) -> Option<String> {
     (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| follow_up_notice(plan).concat())
 }
 
+/// Returns true if the plan has no changes, read errors or `[once]` operations, so that one line describes it.
+pub fn has_nothing_to_report(plan: &Plan) -> bool {
+    plan.is_empty() && plan.failed_reads.is_empty() && plan.once.operations.is_empty()
+}
+
 /// Renders a plan for the terminal.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
-    let sections = if plan.is_empty() && plan.failed_reads.is_empty() && plan.once.operations.is_empty() {
+    let sections = if has_nothing_to_report(plan) {
         let unmanaged = (view.detail >= Detail::Listed)
             .then(|| access(plan, style) + &foreign_fields_section(plan, style));
         vec![
@@ -200,13 +213,14 @@ pub fn describe_etcd_state(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
     // Voters that we could not reach might still be healthy. If a quorum has just responded, most voters are healthy.
     let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.kind == CheckKind::Quorum);
-    let known = if up < quorum(voters.len()) && may_have_quorum { "known to be " } else { "" };
+    let is_below_quorum = up < quorum(voters.len());
+    let known = if is_below_quorum && may_have_quorum { "known to be " } else { "" };
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
     // Members keep reporting a deleted member as their leader until they notice that it is gone.
     let leader = match leader {
-        Some(name) if up < quorum(voters.len()) && *has_quorum => format!("{LEADER}{}", escaped(name)),
-        _ if up < quorum(voters.len()) && may_have_quorum => style.bad("quorum unknown"),
-        _ if up < quorum(voters.len()) => style.bad("no quorum"),
+        Some(name) if is_below_quorum && *has_quorum => format!("{LEADER}{}", escaped(name)),
+        _ if is_below_quorum && may_have_quorum => style.bad("quorum unknown"),
+        _ if is_below_quorum => style.bad("no quorum"),
         Some(name) if healthy.contains(name) => format!("{LEADER}{}", escaped(name)),
         _ if *has_quorum => style.bad(&format!("{LEADER}unknown")),
         _ => style.bad("no leader"),
@@ -361,7 +375,7 @@ pub(crate) fn blockers(
 
 fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     if !plan.is_applicable() {
-        let reasons = count(plan.blocked.len() + format_failed_reads(plan).len(), "reason");
+        let reasons = count(report::reasons(plan).len(), "reason");
         let line = match view.made_namespace {
             false => format!("for {reasons}. Nothing was changed."),
             true => format!("for {reasons}. The namespace was created; nothing else was changed."),

@@ -413,8 +413,7 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     };
     let message =
         message!("{how}; {done} done, {left} left", how, done = count(done, "step"), left = left.len());
-    let before =
-        failure_line(&outcome, now).or_else(|| is_complete.then(|| final_totals_line(plan, end, now)));
+    let before = failure_line(&outcome, now).or_else(|| is_complete.then(|| final_totals_line(plan, now)));
     let last = json_line(level, message, now, Line::ApplySummary { outcome, done, left, address: None });
     before.into_iter().chain([last]).collect()
 }
@@ -427,7 +426,8 @@ fn operation_name(end: Option<Ending>) -> &'static str {
     }
 }
 
-fn final_totals_line(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value {
+fn final_totals_line(plan: &Plan, now: Timestamp) -> Value {
+    let end = plan.resolved_intent.end;
     let command = command(end);
     let changes = count_changes(plan, operation_name(end));
     let Changes { add, change, remove, forget, .. } = changes;

@@ -94,7 +94,7 @@ impl Style {
     }
 
     /// Like [`wrap`](Self::wrap), but adds a trailing newline.
-    pub(super) fn line(&self, first: &str, indent: usize, words: impl Into<Message>) -> String {
+    pub(crate) fn line(&self, first: &str, indent: usize, words: impl Into<Message>) -> String {
         self.wrap(first, indent, words) + "\n"
     }
 

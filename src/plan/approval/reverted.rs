@@ -6,9 +6,8 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, parse_applied_stack},
     plan::{Intent, Warning, WarningCode, model::facts::matches_storage},
-    stack::parse_stored,
     world::{
         observed::{Live, journal::Replaced},
         roster::{MemberFacts, Roster},
@@ -28,7 +27,7 @@ pub fn cancel_replacements(
     if replace.is_empty() {
         return None;
     }
-    let earlier = parse_stored("applied", &intent.unfinished_run(live)?.stack).ok()?.stack.storage;
+    let earlier = parse_applied_stack(&intent.unfinished_run(live)?.stack)?.storage;
     let current = &desired.stack.storage;
     if earlier.class == current.class && earlier.size == current.size {
         return None;

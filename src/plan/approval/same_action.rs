@@ -12,7 +12,7 @@ use crate::{
         certificate::Writes,
         key_restore::{KeyRestore, Origin},
         member::Id,
-        object::{Kind, ObjectKey},
+        object::{Kind, Named},
     },
     world::observed::{Journal, Live, ResolvedIntent, journal::RunRecord},
 };
@@ -102,10 +102,6 @@ pub(crate) fn destroys_different_data(
         || replaced(now.1).is_some_and(|data_dir| Some(data_dir) != replaced(earlier.1))
 }
 
-fn kind_and_name(key: &ObjectKey) -> String {
-    format!("{}/{}", key.kind, key.name)
-}
-
 /// Returns a description of every foreign field and every field that admission changes, keyed by hash.
 ///
 /// An approval only covers a resumed run if no new entries have appeared. Entries may disappear, because a
@@ -115,14 +111,14 @@ pub fn fields_set_by_others(plan: &Draft) -> BTreeMap<String, String> {
         let Foreign { key, field, manager, fingerprint, .. } = foreign;
         (
             json!([key.to_string(), field, manager, fingerprint]),
-            format!("{} {field}, set by {manager}", kind_and_name(key)),
+            format!("{} {field}, set by {manager}", Named::from(key)),
         )
     });
     let admitted = plan.changes.iter().flat_map(|change| {
         let by_admission = change.fields.iter().filter(|field| field.source == ChangeSource::Admission);
         by_admission.map(move |FieldChange { path, after, .. }| {
             let key = &change.key;
-            (json!([key.to_string(), path, after]), format!("{} {path}, by admission", kind_and_name(key)))
+            (json!([key.to_string(), path, after]), format!("{} {path}, by admission", Named::from(key)))
         })
     });
     set.chain(admitted).map(|(field, message)| (sha256(&field), message)).collect()

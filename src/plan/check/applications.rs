@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    plan::{Command, Draft, Intent, Verb, Warning, WarningCode},
+    plan::{Command, Draft, Intent, Verb, Warning, WarningCode, model::facts::certificate_in},
     value::{
         certificate::Usage,
         object::{Object, ObjectKey},
@@ -121,7 +121,7 @@ fn blocked_namespaces_note(desired: &Desired, live: &Live) -> Option<String> {
 /// certificate as its client certificate when connecting to its own member.
 pub(crate) fn missing_client_auth_note(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.server_secret();
-    let facts = live.secrets.get(&key)?.certificate.as_ref()?.as_ref().ok()?;
+    let facts = certificate_in(live, &key)?;
     (desired.checks_certificates() && facts.usage == Usage::Server).then(|| {
         format!(
             "the certificate in `{key}` lacks the usage `client auth`, so every request to etcd's HTTP API fails. \

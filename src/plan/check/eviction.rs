@@ -12,10 +12,7 @@ use crate::{
     value::{object::selector::selects_labels, quantity::join_with_and},
     world::{
         observed::{Live, Node, Observed, Pod},
-        rules::{
-            admission::{self, Admission},
-            placement::volume_bound_to,
-        },
+        rules::admission::{self, Admission},
     },
 };
 
@@ -120,18 +117,17 @@ fn describe_several_budgets(
 fn check_nodes(desired: &Desired, live: &Live, findings: &mut Findings) {
     findings.unchecked.extend(live.nodes.known().err().map(str::to_owned));
     for Displaced { ordinal, current, destination } in displaced_members(desired, live) {
-        let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
+        let volume = placement::volume_of(desired, live, ordinal);
         let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
         let may_get_new_node = placement::has_autoscaler(desired, live) && !is_tied;
         match (destination, live.volumes.known()) {
             (Err(reasons), _) if !may_get_new_node => {
-                let reasons = Vec::from_iter(reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")));
                 let alternative = if is_tied { "replace the member" } else { "add a node" };
                 findings.obstacles.push(format!(
                     "{} would not come back after an eviction, because no node could run it: {}. Make {} accept \
                      its pod again, or {alternative}",
                     desired.names.member(ordinal),
-                    reasons.join("; "),
+                    placement::Constraints::StackFile.describe_all(&reasons),
                     current.name
                 ));
             }

@@ -43,6 +43,12 @@ impl Constraints {
             _ => reason,
         }
     }
+
+    /// Lists the reasons with their numbers of nodes, as in "1 not Ready; 2 without a free volume".
+    pub fn describe_all(self, reasons: &Reasons) -> String {
+        Vec::from_iter(reasons.iter().map(|(why, nodes)| format!("{nodes} {}", self.describe(why))))
+            .join("; ")
+    }
 }
 
 /// The reason for a node that is only ruled out by the previous pod template.
@@ -88,12 +94,21 @@ pub fn find_node_after_replacements<'a>(
     let is_free = |volume: &Volume| is_free_for(desired, live, ordinal, old_volume, volume);
     let mut candidates = Vec::from_iter(nodes);
     candidates.sort_by_key(|node| count_members_on(node, &others));
-    let mut reasons = Reasons::new();
-    for node in candidates {
-        let why = rejection_reason(desired, node)
+    first_suitable_node(candidates, |node| {
+        rejection_reason(desired, node)
             .or_else(|| conflict_with_members(desired, node, nodes, &others))
-            .or_else(|| no_free_volume_reason(desired, live, node, is_free));
-        match why {
+            .or_else(|| no_free_volume_reason(desired, live, node, is_free))
+    })
+}
+
+/// Returns the first node for which `why_not` gives no reason. If there is none, counts the nodes for each reason.
+pub fn first_suitable_node<'a>(
+    nodes: impl IntoIterator<Item = &'a Node>,
+    why_not: impl Fn(&Node) -> Option<&'static str>,
+) -> Result<&'a Node, Reasons> {
+    let mut reasons = Reasons::new();
+    for node in nodes {
+        match why_not(node) {
             None => return Ok(node),
             Some(why) => *reasons.entry(why).or_default() += 1,
         }
@@ -133,23 +148,21 @@ pub fn find_node_for_restart<'a>(
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     // A scale-down comes before the restarts.
     let others = other_members(desired, live, ordinal, desired.stack.members.into(), promised);
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
+    let volume = volume_of(desired, live, ordinal);
     let current = live.pod(&desired.names.member(ordinal)).and_then(|pod| pod.node.as_ref());
     let mut candidates = Vec::from_iter(nodes);
     candidates.sort_by_key(|node| (Some(&node.name) != current, count_members_on(node, &others)));
-    let mut reasons = Reasons::new();
-    for node in candidates {
-        let why = if volume.is_some_and(|volume| !selects_node(&volume.nodes, node)) {
-            Some("without access to its volume")
-        } else {
-            rejection_reason(desired, node).or_else(|| conflict_with_members(desired, node, nodes, &others))
-        };
-        match why {
-            None => return Ok(node),
-            Some(why) => *reasons.entry(why).or_default() += 1,
+    first_suitable_node(candidates, |node| {
+        if volume.is_some_and(|volume| !selects_node(&volume.nodes, node)) {
+            return Some("without access to its volume");
         }
-    }
-    Err(reasons)
+        rejection_reason(desired, node).or_else(|| conflict_with_members(desired, node, nodes, &others))
+    })
+}
+
+/// Returns the volume of a member's PVC. Returns `None` if the PVC has no volume, or if the volumes are unknown.
+pub fn volume_of<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
+    volume_bound_to(live.volumes.found()?, &desired.names.pvc(ordinal))
 }
 
 /// Whether the stack file says that an autoscaler adds and removes nodes, or Karpenter is known to manage a node.
@@ -233,13 +246,8 @@ pub fn rejection_reason(desired: &Desired, node: &Node) -> Option<&'static str> 
 }
 
 /// Returns a member's volume if it is stranded: no node can both reach the volume and run the stack's pods.
-pub fn stranded_volume<'a>(
-    desired: &Desired,
-    live: &Live,
-    volumes: &'a [Volume],
-    ordinal: usize,
-) -> Option<&'a Volume> {
-    let volume = volume_bound_to(volumes, &desired.names.pvc(ordinal))?;
+pub fn stranded_volume<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
+    let volume = volume_of(desired, live, ordinal)?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
     reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
@@ -248,7 +256,7 @@ pub fn stranded_volume<'a>(
 /// Returns true if a member's volume can only be reached from nodes that `[placement]` excludes. Returns false if the
 /// volume, the nodes or their labels are unknown.
 pub fn is_volume_on_excluded_nodes(desired: &Desired, live: &Live, ordinal: usize) -> bool {
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
+    let volume = volume_of(desired, live, ordinal);
     let (Some(volume), Some(nodes)) = (volume, live.nodes.found()) else { return false };
     let reached = Vec::from_iter(nodes.iter().filter(|node| selects_node(&volume.nodes, node)));
     let is_excluded =

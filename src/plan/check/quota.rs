@@ -27,8 +27,7 @@ use crate::{
 
 /// Checks the quotas. Returns `None` if there are none, or if the members need no additional resources.
 pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
-    let mut demand = Demand { growth: expansion_storage(context, moves), ..Demand::of(context) };
-    demand.growth.extend(replacement_storage(context));
+    let demand = Demand::of(context, moves);
     if !demand.needs_more_resources() {
         return None;
     }
@@ -83,7 +82,7 @@ struct Demand<'a> {
 }
 
 impl<'a> Demand<'a> {
-    fn of(context: PlanContext<'a>) -> Self {
+    fn of(context: PlanContext<'a>, moves: &[Moved]) -> Self {
         let PlanContext { desired, observed, roster, .. } = context;
         let members = usize::from(desired.stack.members);
         let has_pod = |member: &&MemberFacts<'_>| member.pod.is_some_and(|pod| !pod.terminating);
@@ -105,7 +104,7 @@ impl<'a> Demand<'a> {
             live_template: set.and_then(|set| set.body.pointer("/spec/template")),
             wanted: &desired.pod.body,
             pvc: pvc.unwrap_or(&Value::Null),
-            growth: Vec::new(),
+            growth: [expansion_storage(context, moves), replacement_storage(context)].concat(),
             memory_advice: memory_limit_advice(desired),
         }
     }
@@ -142,7 +141,7 @@ impl<'a> Demand<'a> {
         left: Quantity,
         hard: Quantity,
     ) -> Blocked {
-        let new = self.members - self.pods.min(self.members);
+        let new = self.members.saturating_sub(self.pods);
         let plural = |number: usize| if number == 1 { "member needs" } else { "members need" };
         let who = match self.pods {
             0 => format!("{new} {}", plural(new)),
@@ -171,7 +170,7 @@ impl<'a> Demand<'a> {
     /// resource.
     fn needed_amount(&self, name: &str, with_pvcs: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
-        let pvcs = self.members - self.pvcs.min(self.members);
+        let pvcs = self.members.saturating_sub(self.pvcs);
         let storage = || parse_quantity(self.pvc.pointer("/spec/resources/requests/storage")) * pvcs;
         let growth = |class: Option<&str>| {
             let of_class =
@@ -180,7 +179,7 @@ impl<'a> Demand<'a> {
         };
         let of_class = name.split_once(".storageclass.storage.k8s.io/");
         match (name, of_class) {
-            ("pods" | "count/pods", _) => Some(count(self.members - self.pods.min(self.members))),
+            ("pods" | "count/pods", _) => Some(count(self.members.saturating_sub(self.pods))),
             ("persistentvolumeclaims" | "count/persistentvolumeclaims", _) if with_pvcs => Some(count(pvcs)),
             ("requests.storage", _) if with_pvcs => Some(storage() + growth(None)),
             (_, Some((class, what))) if with_pvcs => {

@@ -14,7 +14,7 @@ use crate::{
         model::context::PlanContext,
     },
     value::message::{Message, message},
-    world::{observed::Observed, roster::MemberFacts, rules::placement::volume_bound_to},
+    world::{observed::Observed, roster::MemberFacts},
 };
 
 const AUTOSCALER_HELP: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
@@ -117,10 +117,9 @@ pub fn check_any_node_accepts_pods(
     if selects_nodes && nodes.iter().any(|node| node.traits.is_none()) {
         return Some(unchecked(CheckKind::Nodes, NOT_RECORDED));
     }
-    let mut reasons = placement::Reasons::new();
-    for node in nodes {
-        *reasons.entry(placement::rejection_reason(context.desired, node)?).or_default() += 1;
-    }
+    let reasons =
+        placement::first_suitable_node(nodes, |node| placement::rejection_reason(context.desired, node))
+            .err()?;
     let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
         or bring a node back";
     (!reasons.is_empty()).then(|| {
@@ -146,10 +145,10 @@ pub fn check_stranded_volume(
     let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let MemberFacts { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = constraints.describe(placement::rejection_reason(desired, node)?);
-    let volume = match live.volumes.known() {
-        Ok(all) => placement::stranded_volume(desired, live, all?, ordinal)?,
-        Err(reason) => return Some(unchecked(CheckKind::Volumes, reason)),
-    };
+    if let Err(reason) = live.volumes.known() {
+        return Some(unchecked(CheckKind::Volumes, reason));
+    }
+    let volume = placement::stranded_volume(desired, live, ordinal)?;
     let new_node = if volume.is_mountable_on_new_nodes() { NewNode::Helps } else { NewNode::LacksVolume };
     if new_node == NewNode::Helps && desired.stack.placement.autoscaler {
         return Some(unchecked(CheckKind::Nodes, autoscaler_detail(member)));
@@ -186,7 +185,7 @@ pub fn check_room_beside_members<'a>(
         return Some(unchecked(CheckKind::Volumes, reason));
     }
     let reasons = found.err()?;
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
+    let volume = placement::volume_of(desired, live, ordinal);
     let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP.into()
@@ -222,9 +221,7 @@ fn block_or_warn_unschedulable(
     new_node: NewNode,
     warnings: &mut Vec<Warning>,
 ) -> Checked {
-    let why: Vec<String> =
-        reasons.iter().map(|(why, nodes)| format!("{nodes} {}", constraints.describe(why))).collect();
-    let why = why.join("; ");
+    let why = constraints.describe_all(reasons);
     if new_node == NewNode::Helps && context.desired.stack.placement.autoscaler {
         warnings.push(WarningCode::WaitsForAutoscaler.warning(format!(
             "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \

@@ -36,13 +36,10 @@ pub fn help(context: PlanContext<'_>, member: &str, node_name: &str) -> Message 
 
 /// Returns the members whose volumes are stranded, except those that are leaving in a scale-down.
 fn stranded_members(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> Vec<String> {
-    let Some(volumes) = observed.live.volumes.found() else { return Vec::new() };
     (0..desired.stack.members.into())
         .filter_map(|ordinal| roster.at(ordinal))
         .filter(|member| member.node.is_some())
-        .filter(|member| {
-            placement::stranded_volume(desired, &observed.live, volumes, member.ordinal).is_some()
-        })
+        .filter(|member| placement::stranded_volume(desired, &observed.live, member.ordinal).is_some())
         .map(|member| member.name.clone())
         .collect()
 }

@@ -19,7 +19,6 @@ use crate::{
             context::PlanContext,
             facts::{can_log_in, live_port},
         },
-        ownership::adopt_cluster,
     },
     value::{
         certificate::{Shows, Side},
@@ -37,11 +36,7 @@ impl Comparison {
         let after = accepted_clients(wanted).unwrap_or_default();
         // During an adoption, the TLS options may not be visible in the pod template, so rely on the members'
         // handshakes.
-        let theirs = adopt_cluster::stateful_set_to_adopt(
-            context.desired,
-            &context.observed.live,
-            &context.resolved_intent.adopt,
-        );
+        let theirs = context.stateful_set_to_adopt();
         if let Some(loaded) = theirs.and(context.observed.client_cas()) {
             before.remove(&Shows::Tls);
             before.insert(Shows::Certificate);

@@ -4,19 +4,16 @@
 //! default even if it used to run with a lower limit.
 
 use super::Comparison;
-use crate::{
-    desired::Desired, plan::WarningCode, plan::model::context::PlanContext, value::object::Kind,
-    world::observed::DryRun,
-};
+use crate::{desired::Desired, plan::WarningCode, plan::model::context::PlanContext, value::object::Kind};
 
 impl Comparison {
     /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
     pub(super) fn check_memory_limit(&mut self, PlanContext { desired, observed, .. }: PlanContext<'_>) {
-        let is_too_high = |response: &DryRun| {
-            matches!(response, DryRun::Rejected { message, .. }
-                if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))
+        let is_too_high = |message: &str| {
+            message.contains("maximum memory usage") || message.contains("memory max limit to request ratio")
         };
-        if observed.dry_runs.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
+        let pods = observed.dry_runs.iter().filter(|(key, _)| key.kind == Kind::Pod);
+        if pods.filter_map(|(_, response)| response.rejection()).any(is_too_high) {
             let advice = memory_limit_advice(desired);
             self.warnings.extend(advice.map(|advice| WarningCode::MemoryLimitAdvice.warning(advice)));
         }

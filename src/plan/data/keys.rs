@@ -475,9 +475,7 @@ fn check_size_limits(context: PlanContext<'_>, changes: &KeyChanges) -> Option<B
         .map(|status| status.db_size_in_use.unsigned_abs())
         .max();
     let needs = in_use.unwrap_or(0) + changes.bytes + OVERHEAD_BYTES_PER_KEY * changes.writes() as u64;
-    let is_full =
-        roster.etcd_state.is_some_and(|etcd_state| etcd_state.alarms.iter().any(|alarm| alarm.is_of_space()));
-    if needs < quota && !is_full {
+    if needs < quota && !roster.has_space_alarm() {
         return None;
     }
     no_room(

@@ -51,7 +51,7 @@ fn recorded_phase(live: &Live) -> Phase {
 
 /// Returns true if the journal's unfinished run is a move. The source may be fenced even if this returns false,
 /// because the journal records the fence separately from the run.
-fn has_unfinished_move_run(live: &Live) -> bool {
+pub(super) fn has_unfinished_move_run(live: &Live) -> bool {
     live.journal
         .found()
         .and_then(Journal::unfinished)

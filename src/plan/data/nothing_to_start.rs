@@ -14,7 +14,6 @@ use crate::{
         model::{context::PlanContext, facts::current_data_dir},
     },
     value::message::{Message, message},
-    world::observed::Journal,
 };
 
 /// Blocks the plan if the volume with the restored data is lost, or if the journal records no cluster in the active
@@ -46,17 +45,17 @@ pub fn check_startable_data(context: PlanContext<'_>) -> Option<Blocked> {
     } else {
         return None;
     };
-    Some(Blocked::because(code, reason, recovery_help(context, journal)))
+    Some(Blocked::because(code, reason, recovery_help(context)))
 }
 
-fn recovery_help(PlanContext { desired, observed, .. }: PlanContext<'_>, journal: &Journal) -> Message {
+fn recovery_help(PlanContext { desired, observed, .. }: PlanContext<'_>) -> Message {
     if let Some(intent) = previous::switch_back_intent(desired, &observed.live) {
         return message!(
             "keep the PVCs and the journal, and run {undo} to switch the members back to their previous data",
             undo = Command::apply(intent),
         );
     }
-    if journal.unfinished().is_some_and(|run| run.resolved_intent.move_source_id().is_some()) {
+    if move_in::has_unfinished_move_run(&observed.live) {
         return move_in::lost_copy_advice(move_in::CopyWrites::Possible);
     }
     backup_choice::help(desired, &observed.live).unwrap_or_else(|| {

@@ -284,6 +284,12 @@ pub fn pending<'a>(
     resolved_intent.restore.as_ref().filter(|restored| restored.instead_of == active_data_dir(desired, live))
 }
 
+/// Returns the unfinished run and its restore, if that restore is still [`pending`].
+pub(super) fn pending_run<'a>(desired: &Desired, live: &'a Live) -> Option<(&'a RunRecord, &'a Restored)> {
+    let run = live.journal.found()?.unfinished()?;
+    Some((run, pending(desired, live, &run.resolved_intent)?))
+}
+
 /// Returns the members' data directory, or `None` if the stack has never had a cluster. A destroyed cluster still
 /// counts if its PVCs were kept.
 pub(super) fn active_data_dir(desired: &Desired, live: &Live) -> Option<String> {

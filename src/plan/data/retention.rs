@@ -61,8 +61,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
 /// Gives up [`Safeguard::Backups`] if the plan deletes the backup CronJob or the streamer.
 fn check_ending(plan: &mut Draft, desired: &Desired) {
     let step_that_deletes = |wanted: ObjectKey| {
-        let deletes = |action: &Action| matches!(action, Action::Delete { key, .. } if *key == wanted);
-        plan.steps.iter().position(|step| step.actions.iter().any(deletes))
+        plan.first_step_with(|action| matches!(action, Action::Delete { key, .. } if *key == wanted))
     };
     let scheduled = step_that_deletes(desired.names.backup());
     let continuous = step_that_deletes(desired.names.streamer(Kind::Deployment));

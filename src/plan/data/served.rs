@@ -131,9 +131,7 @@ pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<
 /// Returns true if `--abandon` is enough to undo the unfinished restore: the members have not switched data
 /// directories yet, and their current directory is not known to be outdated.
 pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
-    let run = live.journal.found().and_then(Journal::unfinished);
-    let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.resolved_intent).is_some());
-    is_pending
+    restore::pending_run(desired, live).is_some()
         && !reconciled_volume_record(desired, live)
             .is_ok_and(|record| record.served.has_last_served_elsewhere(&current_data_dir(desired, live)))
 }

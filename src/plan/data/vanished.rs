@@ -166,13 +166,10 @@ fn other_backups_warning(desired: &Desired, live: &Live) -> Option<Warning> {
 /// If a `destroy` deletes the stack's data and keeps no PVC, returns the index of the first step at which the data is
 /// gone. The run then records this next to the backups, while the namespace can still run a pod.
 pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
-    let ends_install = |step: &Step| {
-        step.actions
-            .iter()
-            .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
-    };
+    let ends_install =
+        |action: &Action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. });
     // An interrupted run may already have deleted the data, after saving its final snapshot.
     let had_data = !plan.grants().deleted_pvcs().is_empty() || plan.saved.is_some();
     let deletes_data = plan.resolved_intent.end == Some(Ending::Destroy) && had_data;
-    if deletes_data { plan.steps.iter().position(ends_install) } else { None }
+    if deletes_data { plan.first_step_with(ends_install) } else { None }
 }

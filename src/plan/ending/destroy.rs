@@ -8,7 +8,7 @@
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Code, Draft, Intent, WarningCode,
+        Blocked, Code, Draft, Intent, Warning, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             served,
@@ -26,7 +26,7 @@ use crate::{
     },
     value::{
         certificate::Usage,
-        object::{Kind, Named, ObjectKey},
+        object::{Kind, Named, Object, ObjectKey},
     },
     world::{
         observed::{Journal, Live, Lookup, Members, Observed, Pvc, ResolvedIntent, journal::Ending},
@@ -205,6 +205,10 @@ pub fn pvc_key(desired: &Desired, pvc: &Pvc) -> ObjectKey {
     ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &pvc.name)
 }
 
+fn pvc_display_name(desired: &Desired, pvc: &Pvc) -> String {
+    Named::from(&pvc_key(desired, pvc)).to_string()
+}
+
 fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key);
     secret.is_some_and(|secret| secret.request.usage == Usage::Ca)
@@ -221,22 +225,23 @@ fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deleti
         if is_ca_secret(desired, key) && !is_named {
             continue;
         }
-        match why_not_ours(
-            object,
-            &recorded_inventory(desired, live),
-            InStackFile::of(desired, key),
-            &desired.stack.name,
-        ) {
+        match left_alone_warning(desired, live, object) {
             None => match recreated::unrecoverable_part(desired, live, object) {
                 Some(why) => deletions.unique.push((Target::of(object), why)),
                 None => deletions.objects.push(Target::of(object)),
             },
-            Some(why) => plan
-                .warnings
-                .push(WarningCode::ObjectLeftAlone.warning(format!("`{key}` is left alone, because {why}"))),
+            Some(warning) => plan.warnings.push(warning),
         }
     }
     deletions
+}
+
+/// Says why `destroy` or `release` leaves an object alone. Returns `None` if this stack certainly created the object.
+pub fn left_alone_warning(desired: &Desired, live: &Live, object: &Object) -> Option<Warning> {
+    let key = &object.key;
+    let inventory = recorded_inventory(desired, live);
+    let why = why_not_ours(object, &inventory, InStackFile::of(desired, key), &desired.stack.name)?;
+    Some(WarningCode::ObjectLeftAlone.warning(format!("`{key}` is left alone, because {why}")))
 }
 
 /// Selects the PVCs to delete, each with its reason. A PVC is deleted if `--delete` names it. If `storage.on_destroy`
@@ -276,7 +281,7 @@ fn kept_pvcs<'a>(live: &'a Live, deletions: &'a Deletions) -> impl Iterator<Item
 
 /// Lists the PVCs and CA Secrets that are kept, in the form that `--delete` accepts.
 fn kept_pvc_and_ca_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
-    let pvcs = kept_pvcs(live, deletions).map(|pvc| Named::from(&pvc_key(desired, pvc)).to_string());
+    let pvcs = kept_pvcs(live, deletions).map(|pvc| pvc_display_name(desired, pvc));
     let ca_secrets = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
         let exists = live.object(key).is_some();
         exists && is_ca_secret(desired, key) && !deletions.has(key)

@@ -4,13 +4,15 @@
 //! release keeps the labels that the Services and the StatefulSet use to select pods. The guard, its alerts and the
 //! journal are deleted.
 
-use super::{destroy::pvc_key, unattended, unfinished_adoption};
+use super::{
+    destroy::{left_alone_warning, pvc_key},
+    unattended, unfinished_adoption,
+};
 use crate::{
     desired::{Desired, Window},
     plan::{
         Change, Command, Draft, Verb, Warning, WarningCode,
         data::{data_dirs, served},
-        model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
         ownership::{inventory::recorded_inventory, prune::delete},
     },
@@ -25,19 +27,11 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     let mut targets = Vec::new();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
-        match why_not_ours(
-            object,
-            &recorded_inventory(desired, live),
-            InStackFile::of(desired, &object.key),
-            &desired.stack.name,
-        ) {
+        match left_alone_warning(desired, live, object) {
             None => targets.push(Target::of(object)),
             // The object was already released, or no run ever created it.
             Some(_) if !recorded_inventory(desired, live).has(&object.key) => {}
-            Some(why) => plan.warnings.push(
-                WarningCode::ObjectLeftAlone
-                    .warning(format!("`{}` is left alone, because {why}", object.key)),
-            ),
+            Some(warning) => plan.warnings.push(warning),
         }
     }
     let has_records = live.has_journal_or_lock();

@@ -7,7 +7,7 @@
 //! unresponsive, delete its PVC, and let it join again. If the plan also restarted `orders-0`, none of its steps
 //! would run.
 
-use super::GuardContext;
+use super::{GuardContext, proofs::has_former_member_pvc};
 use crate::{
     plan::{Action, Check, CheckKind, CheckOutcome, Cost, Plan, Scope, Step},
     value::{
@@ -86,7 +86,8 @@ fn repair_allows(
     let is_replaced = |ordinal: usize| {
         joins && repair != Repair::Sizes && plan.resolved_intent.replace.contains_key(&names.member(ordinal))
     };
-    let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|member| member.record.is_none());
+    let has_old_pvc =
+        |member: &MemberFacts<'_>| member.record.is_none() && has_former_member_pvc(context, member);
     match action {
         Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {
             let mut leaves = desired.secrets.iter().filter(|secret| secret.ca.is_some());
@@ -99,10 +100,7 @@ fn repair_allows(
             leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(MemberFacts::response).is_none()
         }),
         Action::Empty { ordinal, .. } | Action::DeletePvc { ordinal, .. } => {
-            is_replaced(*ordinal)
-                || repair == Repair::Sizes
-                    && is_unrecorded(*ordinal)
-                    && has_former_member_pvc_at(context, *ordinal)
+            is_replaced(*ordinal) || repair == Repair::Sizes && roster.at(*ordinal).is_some_and(has_old_pvc)
         }
         Action::AddLearner { ordinal, .. } => is_replaced(*ordinal) || repair == Repair::Sizes,
         Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,
@@ -122,9 +120,4 @@ fn repair_allows(
         Action::Defragment { .. } | Action::Disarm => repair.defragments(),
         _ => false,
     }
-}
-
-/// Returns true if the PVC at this ordinal has the data of a member that was removed from this cluster.
-fn has_former_member_pvc_at(context: GuardContext<'_>, ordinal: usize) -> bool {
-    context.roster.at(ordinal).is_some_and(|member| super::proofs::has_former_member_pvc(context, member))
 }

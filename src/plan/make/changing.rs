@@ -1,7 +1,7 @@
 //! Plans the usual case: creating, adopting or changing a cluster without replacing its data. Compares the objects,
 //! and combines the steps for users and roles, keys, members, upgrades and the PodDisruptionBudget.
 
-use super::request::{Cluster, Parts, Request};
+use super::request::{Parts, Request};
 use crate::plan::{
     Draft, Step,
     actions::Inputs,
@@ -39,7 +39,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     if access.restarts {
         request.resolved_intent.restart = resolve::pod_uids_by_name(live);
     }
-    let context = request.context(Cluster { bootstrapped, recorded: recorded.ok().flatten(), restore: None });
+    let context = PlanContext { bootstrapped, recorded: recorded.ok().flatten(), ..request.context() };
     let mut comparison = request.compare(context);
     comparison.blocked.extend(access.blocked.iter().cloned());
     comparison.failed_reads.extend(access.failed_reads.iter().cloned());
@@ -52,9 +52,9 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     let snapshot = snapshot.after(adopt_cluster::starts_adoption(context));
     // Keys are restored just before access is granted: before any member changes, and before clients can reach a
     // new cluster.
-    let keys = keys::plan(context, snapshot.after(upgrade::needs_snapshot_first(context)).is_owed());
-    let snapshot_for_moves =
-        snapshot.after(upgrade::needs_snapshot_first(context) || keys.steps.iter().any(Step::saves_snapshot));
+    let snapshot_for_keys = snapshot.after(upgrade::needs_snapshot_first(context));
+    let keys = keys::plan(context, snapshot_for_keys.is_owed());
+    let snapshot_for_moves = snapshot_for_keys.after(keys.steps.iter().any(Step::saves_snapshot));
     comparison.blocked.extend(keys.blocked);
     comparison.warnings.extend(keys.warnings);
     let mut state = member_state::state(context, &comparison, snapshot_for_moves);

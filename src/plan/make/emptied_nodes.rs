@@ -16,7 +16,10 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, CheckKind, CheckOutcome, Command, Cost, Draft, Intent, Step, Wait, WarningCode},
+    plan::{
+        Action, Check, CheckKind, CheckOutcome, Command, Cost, Draft, Intent, Step, Wait, WarningCode,
+        check::placement::volume_of,
+    },
     value::{
         message::{Message, message},
         quantity::count,
@@ -112,7 +115,7 @@ fn pvcs_on_emptied_nodes<'a>(
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
         let key = names.pvc(ordinal);
         let pvc = live.pvc(&key.name)?.name.clone();
-        let volume = live.volumes.found().and_then(|volumes| placement::volume_bound_to(volumes, &key));
+        let volume = volume_of(desired, live, ordinal);
         let locality = Locality::of(&pvc, volume, live);
         let is_gone = deleted.contains(&pvc) || placement::volume_on_deleted_node(live, &key).is_some();
         (!is_gone).then_some(KeptPvc { pvc, node, locality })

@@ -5,13 +5,13 @@
 
 use crate::{
     plan::{
-        Action, Blocked, Code, Draft, Precondition, RestartReason, Step, WarningCode,
+        Action, Draft, Precondition, RestartReason, Step, WarningCode,
         actions::{Inputs, apply, with_live_membership_fields},
         compare::Comparison,
         data::snapshot::Snapshot,
         members::{
             procedures::{self, State},
-            upgrade::Upgrade,
+            upgrade::{Upgrade, blocked_version_change},
         },
         model::context::PlanContext,
         objects::adjust::adjust_for_later_version,
@@ -45,9 +45,7 @@ pub fn add_later_versions(
         );
         let help = "set `cluster.version` to the running version, repair the members or apply the other changes, \
             and then upgrade";
-        return plan
-            .blocked
-            .push(Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version"));
+        return plan.blocked.push(blocked_version_change(reason, help));
     };
     state.rollout.outdated = state.members.keys().copied().collect();
     let mut before = desired.clone();

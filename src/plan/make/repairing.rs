@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::request::{Cluster, Request};
+use super::request::Request;
 use crate::{
     plan::{
         Action, Blocked, Change, Code, Draft, Expects, IssueReason, Placeholder, Precondition, RestartReason,
@@ -40,8 +40,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     let Request { desired, observed, .. } = request;
     narrow_to_scope(&mut request, scope);
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
-    let cluster = Cluster { bootstrapped: true, recorded, restore: None };
-    let context = PlanContext { removals: &[], ..request.context(cluster) };
+    let context = PlanContext { bootstrapped: true, recorded, removals: &[], ..request.context() };
     let mut comparison = compare_in_scope(&request, context, scope);
     let inputs = Inputs::of(context, &comparison, snapshot);
     let mut plan = empty(desired, observed, context.roster, context.now);

@@ -23,9 +23,9 @@ use crate::{
         ownership::{adopt, foreign, inventory},
         trust::{access, after_restore, bindings, mismatch, revocation},
     },
-    value::{member::Id, object::ObjectKey},
+    value::object::ObjectKey,
     world::{
-        observed::{FailedRead, Observed, ResolvedIntent, journal::Restored},
+        observed::{FailedRead, Observed, ResolvedIntent},
         roster::Roster,
     },
 };
@@ -47,14 +47,6 @@ pub struct Request<'a> {
     /// The foreign fields that the plan leaves in place.
     foreign: Vec<Foreign>,
     now: Timestamp,
-}
-
-/// The cluster that a plan is for. Each planner determines these fields of [`PlanContext`] in its own way.
-#[derive(Clone, Copy)]
-pub struct Cluster<'a> {
-    pub bootstrapped: bool,
-    pub recorded: Option<Id>,
-    pub restore: Option<&'a Restored>,
 }
 
 impl<'a> Request<'a> {
@@ -79,21 +71,11 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// Returns the inputs for planning changes to `cluster`.
-    pub fn context<'b>(&'b self, cluster: Cluster<'b>) -> PlanContext<'b> {
-        let Cluster { bootstrapped, recorded, restore } = cluster;
+    /// Returns the inputs for planning, without the cluster that the plan is for. Each planner determines
+    /// `bootstrapped`, `recorded` and `restore` in its own way.
+    pub fn context(&self) -> PlanContext<'_> {
         let Request { desired, observed, roster, resolved_intent, removals, now, .. } = self;
-        PlanContext {
-            desired,
-            observed,
-            roster,
-            resolved_intent,
-            removals,
-            bootstrapped,
-            recorded,
-            restore,
-            now: *now,
-        }
+        PlanContext { removals, ..PlanContext::new(desired, observed, roster, resolved_intent, *now) }
     }
 
     /// Compares the desired objects with the live objects. Also reports problems with resolving `intent`,

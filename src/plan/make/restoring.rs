@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 
-use super::request::{Cluster, Parts, Request};
+use super::request::{Parts, Request};
 use crate::{
     desired::ORDINALS,
     plan::{
@@ -44,7 +44,7 @@ use crate::{
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, resolved_intent, intent, .. } = request;
     let recorded = restore::cluster_id_after_restore(&observed.live, restored);
-    let context = request.context(Cluster { bootstrapped: false, recorded, restore: Some(restored) });
+    let context = PlanContext { bootstrapped: false, recorded, restore: Some(restored), ..request.context() };
     let mut comparison = request.compare(context);
     comparison.blocked.extend(new_defaults::needed_for_restore(desired));
     let foreign = request.foreign_fields(&mut comparison);

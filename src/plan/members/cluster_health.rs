@@ -107,7 +107,7 @@ fn describe_full_database(desired: &Desired, etcd_state: &EtcdState) -> (String,
             "the database takes up {takes}, but `etcd.quota` is {quota_is}: etcd would refuse every write"
         )
     };
-    let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
+    let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(quota_is);
     let maintain = Command::maintain();
     let first = if space::is_defragmenting_enough(used.bytes(), quota) {
         message!(
@@ -425,9 +425,4 @@ pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
 /// Whether there is a CORRUPT alarm, and the voters' hashes do not say whose data is sound.
 pub fn is_damage_undecided(roster: &Roster<'_>) -> bool {
     roster.etcd_state.is_some_and(|etcd_state| etcd_state.damage == Damage::Undecided)
-}
-
-/// Returns the members whose data counts as corrupt.
-pub fn corrupt_members(roster: &Roster<'_>) -> BTreeSet<usize> {
-    roster.members().filter(|member| member.is_corrupt()).map(|member| member.ordinal).collect()
 }

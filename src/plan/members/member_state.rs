@@ -90,10 +90,7 @@ pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapsh
     let Some(id) = recorded else {
         // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..base };
-        return MemberState::known_unless_blocked(
-            bootstrap::bootstrap_blockers(context, |pvc| restore::lacks_active_data(live, pvc)),
-            state,
-        );
+        return MemberState::known_unless_blocked(bootstrap::bootstrap_blockers(context), state);
     };
     let cut_off = comparison.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
     if cut_off || context.mismatched_peer_port().is_some() {
@@ -196,7 +193,7 @@ fn bootstrapped_state(
         unknown_members: unknown_member_roles(context),
         unreachable: unreachable::unresponsive_since_restart(context),
         behind: cluster_health::lagging_voters(roster),
-        corrupt: cluster_health::corrupt_members(roster),
+        corrupt: context.ordinals_where(|member| member.is_corrupt()),
         leader: roster.leader().map(|member| member.ordinal),
         unrecorded: unrecorded_voters(context, &ids),
         pvcs: classify_pvcs(context, &members),

@@ -176,11 +176,8 @@ impl<'a> DraftMoves<'a> {
             }),
         });
         warnings.extend(adopt_cluster::previous_owners::warnings(context));
-        warnings.extend(
-            adopt_cluster::dropped_pod_settings_warning(context)
-                .into_iter()
-                .chain(adopt_cluster::dropped_ports_warning(context)),
-        );
+        warnings.extend(adopt_cluster::dropped_pod_settings_warning(context));
+        warnings.extend(adopt_cluster::dropped_ports_warning(context));
         warnings.extend(adopt_cluster::unchecked_data_dir_warning(context));
         warnings.extend(adopt_cluster::process_user::warning(context));
         warnings.extend(lost_in_pods::warning(context));

@@ -39,10 +39,11 @@ pub fn plan_peer_url_updates(
     let tls = names.peer_tls;
     let is_confirmed = roster.has_quorum();
     let how = if tls { "with TLS" } else { "without TLS" };
+    let single_url_title = format!("register a single peer URL, {how}, for each member");
     let wanted = |ordinal: usize| vec![names.peer_url(ordinal)];
     let single_url_step = || {
-        let title = format!("register a single peer URL, {how}, for each member");
-        let step = set_peer_urls_step(context, title, wanted, |member, urls| member.peer_urls != urls)?;
+        let step =
+            set_peer_urls_step(context, &single_url_title, wanted, |member, urls| member.peer_urls != urls)?;
         // Do not require healthy voters during a replacement, or a lost member could never be replaced.
         let replaces = !context.resolved_intent.replace.is_empty();
         Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
@@ -61,7 +62,7 @@ pub fn plan_peer_url_updates(
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
     let title = "register two peer URLs for each member, with and without TLS, so that members can reach \
         each other while they restart";
-    let first = set_peer_urls_step(context, title.to_owned(), both, |member, urls| member.peer_urls != urls);
+    let first = set_peer_urls_step(context, title, both, |member, urls| member.peer_urls != urls);
     let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
     let first =
         if is_sick && is_adopting_peer_auto_tls(context) { first.map(without_preconditions) } else { first };
@@ -74,9 +75,10 @@ pub fn plan_peer_url_updates(
     }
     let final_move = if leaves_no_restarts(moves) { moves.last() } else { None };
     let last = final_move.and_then(|last| {
-        let title = format!("register a single peer URL, {how}, for each member");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
-        set_peer_urls_step(context, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
+        set_peer_urls_step(context, &single_url_title, wanted, |member, _| {
+            names.ordinal(member).is_some_and(stays)
+        })
     });
     PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
@@ -124,7 +126,7 @@ fn is_adopting_peer_auto_tls(
 /// Builds a step that updates the peer URLs of the selected members, or `None` if there are none.
 fn set_peer_urls_step(
     context: PlanContext<'_>,
-    title: String,
+    title: &str,
     urls: impl Fn(usize) -> Vec<String>,
     needs_update: impl Fn(&Member, &[String]) -> bool,
 ) -> Option<Step> {

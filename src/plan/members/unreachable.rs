@@ -62,10 +62,9 @@ pub fn revert_advice(context: PlanContext<'_>, restarted: &BTreeSet<usize>) -> O
 pub fn unresponsive_learner_warning(context: PlanContext<'_>, state: &State) -> Option<Warning> {
     let is_stuck_learner = |member: &&MemberFacts<'_>| {
         let runs = member.pod.is_some_and(|pod| pod.phase == Phase::Running && pod.problem.is_none());
-        let stays = member.ordinal < state.wanted && !state.replace.contains_key(&member.ordinal);
         let is_learner = state.members.get(&member.ordinal) == Some(&Listed::Learner);
         is_learner
-            && stays
+            && state.stays(member.ordinal)
             && runs
             && member.response().is_none()
             && state.rollout.outdated.contains(&member.ordinal)

@@ -381,7 +381,7 @@ fn rollback_warning(runs: Version, wanted: Version) -> Warning {
     ))
 }
 
-fn blocked_version_change(reason: String, help: impl Into<Help>) -> Blocked {
+pub fn blocked_version_change(reason: String, help: impl Into<Help>) -> Blocked {
     Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version")
 }
 

@@ -40,11 +40,7 @@ const REVERT_SIZE: &str = "set `storage.size` back to its previous value";
 
 /// Returns the ordinal and PVC of each member that is neither removed nor replaced, and that keeps its PVC.
 fn retained_pvcs<'a>(context: PlanContext<'a>, state: &State) -> Vec<(usize, &'a Pvc)> {
-    let stays = |ordinal: &usize| {
-        *ordinal < state.wanted
-            && !state.replace.contains_key(ordinal)
-            && !state.rollout.unbound.contains(ordinal)
-    };
+    let stays = |ordinal: &usize| state.stays(*ordinal) && !state.rollout.unbound.contains(ordinal);
     let members = state.members.keys().copied().filter(stays);
     members.filter_map(|ordinal| Some((ordinal, context.roster.at(ordinal)?.pvc?))).collect()
 }
@@ -277,25 +273,22 @@ fn with_replace_advice(
 pub fn mismatch_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
     let storage = &desired.stack.storage;
-    let replace = |ordinal: usize| {
-        message!(
-            "{replace} deletes the PVC and its data, and lets the member rejoin on a new PVC",
-            replace = Command::replace(&desired.names.member(ordinal))
-        )
-    };
-    let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(context, state));
+    let retained = retained_pvcs(context, state);
+    let old_class = old_class::describe_old_class_pvcs(desired, retained.iter().copied());
     let mut all = Vec::from_iter(old_class.map(|message| WarningCode::OldStorageClass.warning(message)));
-    if !is_size_changing(context)
-        && let Some((problem, fix)) = describe_refused_size(context, &retained_pvcs(context, state))
-    {
+    if is_size_changing(context) {
+        return all;
+    }
+    if let Some((problem, fix)) = describe_refused_size(context, &retained) {
         all.push(WarningCode::PvcCannotGrow.warning(message!("{problem}. To grow it, {fix}", problem, fix)));
     }
-    for (ordinal, pvc) in retained_pvcs(context, state) {
-        if cannot_grow_to(live, pvc, storage.size) && !is_size_changing(context) {
+    for (ordinal, pvc) in retained {
+        if cannot_grow_to(live, pvc, storage.size) {
             all.push(WarningCode::PvcCannotGrow.warning(message!(
-                "{size}, less than `storage.size`, and cannot grow: {replace}",
+                "{size}, less than `storage.size`, and cannot grow: {replace} deletes the PVC and its data, and \
+                 lets the member rejoin on a new PVC",
                 size = describe_size(pvc, pvc.capacity.or(pvc.requested)),
-                replace = replace(ordinal)
+                replace = Command::replace(&desired.names.member(ordinal))
             )));
         }
     }

@@ -146,15 +146,19 @@ pub fn foreign_revocation_list_owners(list: &Object) -> Vec<Owned> {
 
 fn owned_by_others(object: &Object, path: &Path) -> Vec<Owned> {
     let key = &object.key;
-    let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
-    let others = owners.filter(|owner| owner.fields.contains(path));
     let owned = |Owner { manager, .. }| Owned {
         kind: key.kind,
         name: key.name.clone(),
         field: path.to_string(),
         manager,
     };
-    others.map(owned).collect()
+    other_owners(object, path).into_iter().map(owned).collect()
+}
+
+/// Returns the owners of a field, excluding this tool.
+pub fn other_owners(object: &Object, path: &Path) -> Vec<Owner> {
+    let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
+    owners.filter(|owner| owner.fields.contains(path)).collect()
 }
 
 /// Returns true if the StatefulSet was scaled to zero through the `scale` subresource. A Scale object omits the replica

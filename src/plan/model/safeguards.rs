@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    plan::{Action, Cost, Draft, Step, WarningCode},
+    plan::{Action, Cost, Draft, WarningCode},
     value::{message::Message, object::ObjectKey, safeguard::Safeguard},
 };
 
@@ -53,11 +53,15 @@ impl Draft {
 
     /// Returns the index of the first step that applies this object.
     pub(crate) fn step_that_applies(&self, key: &ObjectKey) -> Option<usize> {
-        let applies = |action: &Action| match action {
+        self.first_step_with(|action| match action {
             Action::Apply { object, .. } | Action::Adopt { object, .. } => object.key == *key,
             _ => false,
-        };
-        self.steps.iter().position(|step: &Step| step.actions.iter().any(applies))
+        })
+    }
+
+    /// Returns the index of the first step that has an action for which `is_wanted` is true.
+    pub(crate) fn first_step_with(&self, is_wanted: impl Fn(&Action) -> bool) -> Option<usize> {
+        self.steps.iter().position(|step| step.actions.iter().any(&is_wanted))
     }
 }
 

@@ -8,7 +8,7 @@ use super::{holds, limit_ranges, plaintext_stage, quantities, size::with_live_si
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
     plan::{
-        model::facts::{certificate_in, running_version},
+        model::facts::{certificate_in, other_owners, running_version},
         trust::revocation,
     },
     value::{
@@ -132,10 +132,9 @@ fn yield_to_foreign_argo_annotations(object: &mut Object, live: &Object) {
     if live.label(STACK_LABEL).is_none() {
         return;
     }
-    let owners = LazyCell::new(|| field::owners(&live.body));
     for (name, ours) in PROTECTION {
         let path = Path::of(&["metadata", "annotations", name]);
-        let is_theirs = || owners.iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
+        let is_theirs = || !other_owners(live, &path).is_empty();
         if object.annotation(name) == Some(ours) && live.annotation(name) != Some(ours) && is_theirs() {
             path.remove(&mut object.body);
         }

@@ -19,11 +19,14 @@ use crate::{
     desired::STACK_LABEL,
     plan::{
         Blocked, Code, Fact,
-        model::change::{self, Difference, Part},
+        model::{
+            change::{self, Difference, Part},
+            facts::other_owners,
+        },
     },
     value::{
-        field::{Path, is_in, owners_where},
-        object::{Kind, Object, ObjectKey, words},
+        field::{Path, is_in},
+        object::{Kind, Object, ObjectKey, items, words},
         pvc_metadata::PvcMetadata,
         quantity::Quantity,
     },
@@ -171,9 +174,8 @@ const REFUSE_STORAGE_SWITCH: UpdateFallback =
     UpdateFallback::Refuse("the members would start without their data");
 
 fn has_same_pvc_names(field: &str, before: &Value, after: &Value) -> bool {
-    let names = |value: &Value| -> Vec<Value> {
-        value.as_array().into_iter().flatten().map(|pvc| pvc["metadata"]["name"].clone()).collect()
-    };
+    let names =
+        |value: &Value| -> Vec<Value> { items(value).map(|pvc| pvc["metadata"]["name"].clone()).collect() };
     field != "volumeClaimTemplates" || names(before) == names(after)
 }
 
@@ -203,11 +205,14 @@ fn without_server_fields(mut value: Value) -> Value {
     value
 }
 
+pub fn is_headless(service: &Object) -> bool {
+    service.body["spec"]["clusterIP"] == "None"
+}
+
 /// Detects a Service that is headless but should not be, or the reverse. A dry run misses the first case,
 /// because omitting `clusterIP` from an apply leaves it unchanged.
 fn headless_service_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let address = |object: &Object| object.body.pointer("/spec/clusterIP").cloned();
-    let is_headless = |object: &Object| address(object) == Some(json!("None"));
     let is_external_name = live.body.pointer("/spec/type") == Some(&json!("ExternalName"));
     (is_headless(wanted) != is_headless(live) && !is_external_name).then(|| Unchangeable {
         path: "spec.clusterIP".to_owned(),
@@ -253,9 +258,7 @@ pub fn with_live_immutable_fields(object: &Object, live: &Object) -> Object {
         // `volumeClaimTemplates` is an atomic list. If another manager owns it, even omitting a server-populated
         // field would cause a conflict.
         let path = Path::of(&["spec", field]);
-        let is_shared = || {
-            owners_where(&live.body, |owner| !owner.is_us()).iter().any(|owner| owner.fields.contains(&path))
-        };
+        let is_shared = || !other_owners(live, &path).is_empty();
         let differs = |value: &Value| {
             Some(without_server_fields(value.clone())) != part(object).map(without_server_fields)
         };

@@ -131,9 +131,8 @@ pub fn recreation_blockers(
 
 /// Describes how recreating the object affects members and clients.
 fn describe_impact(wanted: &Object) -> String {
-    let headless = wanted.body.pointer("/spec/clusterIP").is_some_and(|address| address == "None");
     match wanted.key.kind {
-        Kind::Service if headless => {
+        Kind::Service if immutable::is_headless(wanted) => {
             "recreated: in the meantime members cannot find each other by name, but existing connections \
              stay open"
         }

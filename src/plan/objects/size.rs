@@ -18,22 +18,17 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let set = live.object(&desired.names.stateful_set());
     let members = journal.map_or(0, |journal| journal.members.len());
     let chosen = journal.and_then(|journal| journal.guard.size);
+    let scaled_by_others = set.filter(|set| !foreign_replica_owners(set).is_empty());
     // Scaling down stops pods before their members can be removed, so the remaining pods must form a quorum.
-    let requested =
-        set.filter(|set| chosen.is_some() && !foreign_replica_owners(set).is_empty()).map(replicas);
-    let is_ready = |ordinal: &usize| {
-        let name = desired.names.member(*ordinal);
-        live.pods.found().into_iter().flatten().any(|pod| pod.name == name && pod.ready)
-    };
+    let requested = chosen.and(scaled_by_others).map(replicas);
+    let is_ready = |ordinal: &usize| live.pod(&desired.names.member(*ordinal)).is_some_and(|pod| pod.ready);
     let requested = requested.filter(|requested| {
         *requested >= members || (0..*requested).filter(is_ready).count() >= quorum(members)
     });
     let current_size = match chosen {
         // Someone has scaled again, perhaps during a scale-down. Keep the members that have not been removed yet,
         // because they could still be running.
-        Some(size) if set.is_some_and(|set| !foreign_replica_owners(set).is_empty()) => {
-            members.max(size.into())
-        }
+        Some(size) if scaled_by_others.is_some() => members.max(size.into()),
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),
         None => members,

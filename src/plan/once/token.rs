@@ -22,7 +22,7 @@ use crate::{
     stack::{Once, Stack},
     value::{
         canonical::sha256,
-        object::{Kind, Named, Object, ObjectKey},
+        object::{Kind, Named, Object},
     },
     world::observed::{Live, Lookup},
 };
@@ -43,10 +43,11 @@ impl<'a> Install<'a> {
         let id = if live.has_stored_journal() {
             json!(live.install_id.as_ref()?)
         } else {
-            let set = live.object(&Names::of(stack).stateful_set()).map(|set| &set.body["metadata"]);
-            let namespace = live.object(&namespace_of(stack))?.uid()?;
+            let names = Names::of(stack);
+            let set = live.object(&names.stateful_set()).map(|set| &set.body["metadata"]);
+            let namespace = live.object(&names.namespace_key())?.uid()?;
             // A `destroy` leaves the CA behind, which tells the time after it from the time before a recovery.
-            let ca = live.object(&Names::of(stack).client_ca()).map(Object::resource_version);
+            let ca = live.object(&names.client_ca()).map(Object::resource_version);
             json!([namespace, ca, set.map(|metadata| [&metadata["uid"], &metadata["generation"]])])
         };
         Some(Install { stack, live, id })
@@ -111,16 +112,12 @@ impl<'a> Install<'a> {
     }
 }
 
-fn namespace_of(stack: &Stack) -> ObjectKey {
-    ObjectKey::cluster_wide(Kind::Namespace, &stack.namespace)
-}
-
 /// Whether `token` is well formed, and shows another install. No token is made while the namespace is missing.
 pub(super) fn is_of_other_install(token: &str, stack: &Stack, live: &Live) -> bool {
     let Some((shown, _)) = split(token) else { return false };
     match Install::of(stack, live) {
         Some(install) => shown != install.digits(),
-        None => live.objects.get(&namespace_of(stack)).is_some_and(Lookup::is_absent),
+        None => live.objects.get(&Names::of(stack).namespace_key()).is_some_and(Lookup::is_absent),
     }
 }
 

@@ -11,22 +11,19 @@ use crate::{
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let Inputs { desired, live, resolved_intent, cluster_id, .. } = inputs;
-    let is_new = adopt_cluster::is_adoption_unstarted(desired, live);
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt);
-    let mut steps =
-        if theirs.is_some() { addresses::update_peer_url_steps(live, inputs.roster) } else { Vec::new() };
-    if theirs.is_some()
-        && is_new
-        && let Some(cluster_id) = *cluster_id
-    {
-        if inputs.snapshot.is_owed() {
-            steps.push(Step::snapshot());
+    let mut steps = Vec::new();
+    if adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt).is_some() {
+        steps.extend(addresses::update_peer_url_steps(live, inputs.roster));
+        if adopt_cluster::is_adoption_unstarted(desired, live)
+            && let Some(cluster_id) = *cluster_id
+        {
+            if inputs.snapshot.is_owed() {
+                steps.push(Step::snapshot());
+            }
+            let title = format!("record cluster {cluster_id}: from now on, it belongs to this stack");
+            let record = Step::new(title, vec![Action::AdoptCluster { cluster_id }]);
+            steps.push(record.requires([Precondition::VotersHealthy]));
         }
-        let title = format!("record cluster {cluster_id}: from now on, it belongs to this stack");
-        let record = Step::new(title, vec![Action::AdoptCluster { cluster_id }]);
-        steps.push(record.requires([Precondition::VotersHealthy]));
-    }
-    if theirs.is_some() {
         steps.extend(previous_owners::detach_from_helm_step(live));
     }
     steps.extend(disable_prestop_hooks_step(inputs));

@@ -68,10 +68,10 @@ pub fn resolve(
             ));
             continue;
         };
-        match adoptable_uid(desired, live, object) {
-            Ok(uid) => {
+        match require_adoptable(desired, live, object) {
+            Ok(entry) => {
                 adopt.retain(|adopted| adopted.object != object.key);
-                adopt.insert(Adopted { object: object.key.clone(), uid });
+                adopt.insert(entry);
             }
             Err(_) if adopt.iter().any(|adopted| adopted.object == object.key) => {}
             Err(NotAdoptable::InvalidRequest(reason)) => blocked.push(*reason),
@@ -81,12 +81,9 @@ pub fn resolve(
     adopt.extend(objects_adopted_with_stateful_set(desired, live, adopt));
     adopt.extend(released_objects_to_adopt(desired, live, adopt));
     if intent.adopt_restored {
-        let adopt_restored = |object: &Object| {
-            Some(Adopted { uid: adoptable_uid(desired, live, object).ok()?, object: object.key.clone() })
-        };
-        adopt.extend(
-            restored::objects(desired, live).filter_map(adopt_restored).chain(restored::pvcs(desired, live)),
-        );
+        let objects = restored::objects(desired, live)
+            .filter_map(|object| require_adoptable(desired, live, object).ok());
+        adopt.extend(objects.chain(restored::pvcs(desired, live)));
     }
     blocked
 }
@@ -104,8 +101,7 @@ fn objects_adopted_with_stateful_set(
     let others = [&desired.peer_service, &desired.client_service].into_iter().chain(&desired.budget);
     let adopted = others.filter_map(|object| {
         live.object(&object.key).filter(|found| is_foreign(desired, found))?;
-        let uid = adoptable_uid(desired, live, object).ok()?;
-        Some(Adopted { object: object.key.clone(), uid })
+        require_adoptable(desired, live, object).ok()
     });
     adopted.collect()
 }
@@ -118,7 +114,7 @@ fn released_objects_to_adopt(desired: &Desired, live: &Live, adopt: &BTreeSet<Ad
     }
     let adopted = desired.objects().into_iter().filter_map(|wanted| {
         live.object(&wanted.key).filter(|found| is_as_released(desired, live, wanted, found))?;
-        Some(Adopted { object: wanted.key.clone(), uid: adoptable_uid(desired, live, wanted).ok()? })
+        require_adoptable(desired, live, wanted).ok()
     });
     adopted.collect()
 }
@@ -161,8 +157,8 @@ enum NotAdoptable {
     ReportedLater,
 }
 
-/// Returns the object's UID if it can be adopted.
-fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<String, NotAdoptable> {
+/// Returns the object's key and UID if it can be adopted.
+fn require_adoptable(desired: &Desired, live: &Live, object: &Object) -> Result<Adopted, NotAdoptable> {
     let key = &object.key;
     let nothing_to_adopt = |why: &str| {
         let help = "leave `--adopt` out";
@@ -175,7 +171,10 @@ fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<Stri
     match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_foreign(desired, found) || !was_applied_by_us(found) => {
             match adoption_refusal(desired, live, object, found) {
-                None => found.uid().map(str::to_owned).ok_or(NotAdoptable::ReportedLater),
+                None => {
+                    let uid = found.uid().ok_or(NotAdoptable::ReportedLater)?;
+                    Ok(Adopted { object: key.clone(), uid: uid.to_owned() })
+                }
                 Some(_) if is_foreign(desired, found) => Err(NotAdoptable::ReportedLater),
                 Some(why) => nothing_to_adopt(&format!("cannot be adopted: {why}")),
             }
@@ -186,7 +185,7 @@ fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<Stri
     }
 }
 
-fn is_foreign(desired: &Desired, found: &Object) -> bool {
+pub(super) fn is_foreign(desired: &Desired, found: &Object) -> bool {
     object_owner::others(found, &desired.stack.name).is_some()
 }
 
@@ -254,7 +253,7 @@ pub fn foreign_object_reason(
     }
     let key = &wanted.key;
     let (can_adopt, adoption_fact) = match adoption_refusal(desired, &observed.live, wanted, found) {
-        None => (true, Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
+        None => (true, Fact::new("adopt it", format!("--adopt {}", Named::from(key)))),
         Some(why) => (false, Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
     if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
@@ -351,8 +350,7 @@ fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String
 }
 
 fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
-    let headless = |object: &Object| object.body.pointer("/spec/clusterIP").is_some_and(|ip| ip == "None");
-    match (headless(wanted), headless(found)) {
+    match (immutable::is_headless(wanted), immutable::is_headless(found)) {
         (true, false) => Some("it has a cluster IP (`spec.clusterIP`), which cannot be removed".to_owned()),
         (false, true) => {
             Some("it is headless (`spec.clusterIP` is None), which cannot be changed".to_owned())

@@ -11,13 +11,10 @@
 
 use std::collections::BTreeSet;
 
-use super::adopt::is_adoption_requested;
+use super::adopt::{is_adoption_requested, is_foreign};
 use crate::{
     desired::Desired,
-    plan::{
-        Blocked, Code, Warning, WarningCode,
-        model::{context::PlanContext, object_owner::others},
-    },
+    plan::{Blocked, Code, Warning, WarningCode, model::context::PlanContext},
     value::{
         certificate::Side,
         command::Command,
@@ -63,8 +60,15 @@ pub fn stateful_set_to_adopt<'a>(
     adopt: &BTreeSet<Adopted>,
 ) -> Option<&'a Object> {
     let found = live.object(&desired.names.stateful_set())?;
-    let is_theirs = is_adoption_requested(adopt, found) && others(found, &desired.stack.name).is_some();
+    let is_theirs = is_adoption_requested(adopt, found) && is_foreign(desired, found);
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
+}
+
+impl<'a> PlanContext<'a> {
+    /// Returns the [`stateful_set_to_adopt`] of this plan.
+    pub fn stateful_set_to_adopt(self) -> Option<&'a Object> {
+        stateful_set_to_adopt(self.desired, &self.observed.live, &self.resolved_intent.adopt)
+    }
 }
 
 /// Returns true if the members generate their own peer certificates (`--peer-auto-tls`).
@@ -121,9 +125,8 @@ pub fn is_adoption_unstarted(desired: &Desired, live: &Live) -> bool {
 
 /// Returns true if the plan starts an adoption, and so first saves a snapshot and records the cluster.
 pub fn starts_adoption(context: PlanContext<'_>) -> bool {
-    let PlanContext { desired, observed: Observed { live, .. }, resolved_intent, .. } = context;
-    stateful_set_to_adopt(desired, live, &resolved_intent.adopt).is_some()
-        && is_adoption_unstarted(desired, live)
+    context.stateful_set_to_adopt().is_some()
+        && is_adoption_unstarted(context.desired, &context.observed.live)
 }
 
 /// Returns true if an adopted member has no PVC, which is the case with some older charts. A restart would lose the
@@ -213,8 +216,7 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
 /// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
 /// show these losses, because the StatefulSet is recreated.
 pub fn dropped_pod_settings_warning(context: PlanContext<'_>) -> Option<Warning> {
-    let found =
-        stateful_set_to_adopt(context.desired, &context.observed.live, &context.resolved_intent.adopt)?;
+    let found = context.stateful_set_to_adopt()?;
     let found = context.observed.live.as_started(found);
     let old = &found.body["spec"]["template"]["spec"];
     let limits = running_options::dropped_access_limits(context.desired, &found).into_iter();
@@ -228,9 +230,9 @@ pub fn dropped_pod_settings_warning(context: PlanContext<'_>) -> Option<Warning>
 
 /// Warns about the ports that the client Service loses.
 pub fn dropped_ports_warning(
-    PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
+    context @ PlanContext { desired, observed, .. }: PlanContext<'_>,
 ) -> Option<Warning> {
-    stateful_set_to_adopt(desired, &observed.live, &resolved_intent.adopt)?;
+    context.stateful_set_to_adopt()?;
     let service = observed.live.object(&desired.client_service.key)?;
     let ports =
         service_ports::describe_extra_ports(&service.body, Some(desired.names.ports.client)).join(", ");
@@ -245,8 +247,7 @@ pub fn dropped_ports_warning(
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
 pub fn unchecked_data_dir_warning(context: PlanContext<'_>) -> Option<Warning> {
-    let found =
-        stateful_set_to_adopt(context.desired, &context.observed.live, &context.resolved_intent.adopt)?;
+    let found = context.stateful_set_to_adopt()?;
     let found = &*context.observed.live.as_started(found);
     (found.pvc_template().is_some() && data_dir_of(found).is_none()).then(|| {
         WarningCode::DataDirectoryUnchecked.warning(format!(

@@ -7,7 +7,10 @@ use serde_json::Value;
 use super::adopt;
 use crate::{
     desired::CERTIFICATE_KEYS,
-    plan::{Action, Blocked, Code, Contested, Draft, Fact, model::context::PlanContext},
+    plan::{
+        Action, Blocked, Code, Contested, Draft, Fact,
+        model::{context::PlanContext, facts::other_owners},
+    },
     value::{
         field::{self, Owned, Owner, Path},
         message::Message,
@@ -15,12 +18,6 @@ use crate::{
     },
     world::observed::{Conflict, Live, ResolvedIntent},
 };
-
-/// Returns the owners of a field, excluding this tool.
-fn other_owners(object: &Object, field: &Path) -> Vec<Owner> {
-    let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
-    owners.filter(|owner| owner.fields.contains(field)).collect()
-}
 
 /// Returns the fields of an object that the user asked to take, and that the named manager still owns.
 pub fn fields_to_take(live: &Live, resolved_intent: &ResolvedIntent, key: &ObjectKey) -> Vec<Conflict> {

@@ -201,7 +201,7 @@ fn to_foreign_field(desired: &Desired, path: &Path, owner: &Owner, live: &Object
 
 /// Returns a reason to block the plan for each dangerous field that is not tolerated.
 pub fn dangerous_field_blockers(all: &[Foreign]) -> Vec<Blocked> {
-    all.iter().filter(|foreign_field| foreign_field.blocks()).filter_map(blocking_reason).collect()
+    all.iter().filter(|foreign_field| foreign_field.blocks()).map(blocking_reason).collect()
 }
 
 /// Returns true if a field manager's last write was at or after `since`, or if its time is unknown. The API server
@@ -211,7 +211,7 @@ pub(super) fn may_be_written_since(time: Option<&str>, since: Timestamp) -> bool
         .is_none_or(|time| time.as_second() >= since.as_second())
 }
 
-fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
+fn blocking_reason(foreign_field: &Foreign) -> Blocked {
     let Foreign { key, field, manager, time, value, removable, danger, .. } = foreign_field;
     let owned = foreign_field.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);
@@ -237,7 +237,7 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
         help.into()
     };
     let reason = format!("`{field}` of `{key}` was set by {manager}, not by this stack");
-    Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))
+    Blocked::because(Code::DangerousField, reason, help).with_facts(facts)
 }
 
 /// Returns the command that prints an object without any redaction.

@@ -3,17 +3,15 @@
 //! Advice about each conflicting object would be harmful, because that cluster's members are using the PVCs
 //! and Secrets. We report the cluster as a whole and plan nothing else.
 
-use serde_json::Value;
-
 use super::{adopt, adopt_cluster};
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Fact, Intent, model::object_owner::others, objects::dry_runs::dry_run_of_next_pod,
+        Blocked, Code, Fact, Intent, model::facts::replicas, objects::dry_runs::dry_run_of_next_pod,
         recorded_cluster,
     },
     value::{
-        object::{Object, ObjectKey},
+        object::{Named, Object, ObjectKey, items},
         quantity::count,
     },
     world::{
@@ -62,7 +60,7 @@ fn foreign_cluster_blocker(desired: &Desired, observed: &Observed, intent: &Inte
         return None;
     }
     let stateful_set = live.object(&desired.names.stateful_set());
-    let theirs = stateful_set.filter(|found| others(found, &desired.stack.name).is_some());
+    let theirs = stateful_set.filter(|found| adopt::is_foreign(desired, found));
     let (what, mut facts) = match theirs {
         Some(found) => {
             (format!("`{}` {}", found.key, describe_stateful_set(found)), adopt::origin_facts(found))
@@ -72,7 +70,7 @@ fn foreign_cluster_blocker(desired: &Desired, observed: &Observed, intent: &Inte
     facts.extend(dependency_facts(desired, live));
     let help = match theirs {
         Some(found) if !desired.names.inherited.is_nothing() => {
-            format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name)
+            format!("`--adopt {}` adopts it", Named::from(&found.key))
         }
         _ => format!(
             "choose another stack name or namespace. To adopt the existing cluster instead, generate its \
@@ -89,11 +87,11 @@ fn foreign_cluster_blocker(desired: &Desired, observed: &Observed, intent: &Inte
 
 /// Describes a StatefulSet in a phrase that follows its name, such as "runs 3 pods of an etcd cluster".
 fn describe_stateful_set(found: &Object) -> String {
-    let containers = found.body.pointer("/spec/template/spec/containers").and_then(Value::as_array);
-    let mut images = containers.into_iter().flatten().filter_map(|container| container["image"].as_str());
+    let containers = items(&found.body["spec"]["template"]["spec"]["containers"]);
+    let mut images = containers.filter_map(|container| container["image"].as_str());
     let is_etcd = images.any(|image| image.contains("etcd"));
     let what = if is_etcd { " of an etcd cluster" } else { "" };
-    match found.replicas().unwrap_or(1) {
+    match replicas(found) {
         0 if is_etcd => "is part of an etcd cluster, scaled to 0,".to_owned(),
         0 => "is a StatefulSet, scaled to 0,".to_owned(),
         replicas => format!("runs {}{what}", count(replicas, "pod")),
@@ -113,9 +111,9 @@ fn dependency_facts(desired: &Desired, live: &Live) -> Vec<Fact> {
     let found = live.objects.values().filter_map(Lookup::found);
     let theirs = found.filter(|found| {
         let is_candidate = found.key.namespace.is_some() && found.key != desired.names.stateful_set();
-        is_candidate && others(found, &desired.stack.name).is_some()
+        is_candidate && adopt::is_foreign(desired, found)
     });
-    let objects = theirs.map(|found| format!("{}/{}", found.key.kind, found.key.name));
+    let objects = theirs.map(|found| Named::from(&found.key).to_string());
     let fact =
         |label: &str, names: Vec<String>| (!names.is_empty()).then(|| Fact::new(label, names.join(", ")));
     fact("its data", pvcs.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()

@@ -21,7 +21,7 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
         |stack: &str| !adopted_stacks(live).any(|adopted| adopted == stack) && !is_described(stack);
     let others = live.other_stacks.iter().filter(|(stack, _)| is_unexplained(stack));
     let others: Vec<String> =
-        others.map(|(stack, pvcs)| describe_stack_with_pvc_count(stack, *pvcs)).collect();
+        others.map(|(stack, pvcs)| format!("stack `{stack}` ({})", count(*pvcs, "PVC"))).collect();
     (!others.is_empty()).then(|| {
         WarningCode::EmptyClusterBesideOtherData.warning(format!(
             "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
@@ -68,8 +68,4 @@ fn adopted_stacks(live: &Live) -> impl Iterator<Item = &str> {
         .iter()
         .filter(move |(_, run)| is_adopted(&run.stack))
         .map(|(stack, _)| stack.as_str())
-}
-
-fn describe_stack_with_pvc_count(stack: &str, pvcs: usize) -> String {
-    format!("stack `{stack}` ({})", count(pvcs, "PVC"))
 }

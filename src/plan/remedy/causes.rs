@@ -212,11 +212,9 @@ pub fn raise_limits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advic
     let stack = &desired.stack;
     let key = desired.names.stateful_set();
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
-    let mut fields =
-        plain_plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
     // A plan that is blocked by a field of the StatefulSet lists no change for that object.
     let mut contested = plain_plan.blocked.iter().filter_map(edits::conflicting_field);
-    let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
+    let template_changes = plain_plan.changed_template_fields(desired).next().is_some()
         || contested.any(|owned| edits::is_resources_field(&owned));
     let down = || roster.members().filter(|member| member.response().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;

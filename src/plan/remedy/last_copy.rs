@@ -10,7 +10,7 @@
 use super::{Advice, PlannedAdvice, Remedy, blocker_help, choices, describe_blocker};
 use crate::{
     plan::{
-        Code, Intent, Restore,
+        Code,
         data::{lost_in_pods, restore},
         model::context::PlanContext,
     },
@@ -66,19 +66,14 @@ fn advise_retaining_volumes(PlanContext { roster, .. }: PlanContext<'_>) -> Opti
 /// voter with the newest data. If that recovery is blocked, the advice is to save the voter's data.
 fn advise_on_quorum_loss_without_pvcs(context: PlanContext<'_>) -> Option<Advice> {
     let reason = lost_in_pods::check_quorum_recoverable(context)?;
-    let recover = PlannedAdvice::plan_with_needed_flags(
-        context,
-        Intent { restore: Some(Restore::Survivors), ..Intent::default() },
-    );
+    let recover = PlannedAdvice::plan_recovery(context);
     if let Some(unsaved) = lost_in_pods::check_unsaved_data(context) {
         return Some(blocker_help(&unsaved).into());
     }
     let refusal = recover.plan.blocked.first().cloned();
     match context.roster.most_up_to_date_voter() {
         None => choices::restore_backup(context).or(Some(reason.help?.into())),
-        Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
-            choices::restore_backup(context)
-        }
+        Some(_) if recover.plan.is_blocked_by(Code::SnapshotIsNewer) => choices::restore_backup(context),
         Some(MemberFacts { name, .. }) if let Some(refusal) = refusal => Some(
             Remedy::Save {
                 member: name.clone(),

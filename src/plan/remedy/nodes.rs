@@ -15,7 +15,7 @@ use super::{
     new_pods::suggest_recreating_pods,
 };
 use crate::{
-    plan::model::context::PlanContext,
+    plan::{check::placement::volume_of, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -180,8 +180,7 @@ fn node_of_volume<'a>(
     PlanContext { desired, observed, .. }: PlanContext<'a>,
     member: &MemberFacts<'_>,
 ) -> Option<&'a Node> {
-    let volume =
-        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.pvc(member.ordinal))?;
+    let volume = volume_of(desired, &observed.live, member.ordinal)?;
     let nodes =
         observed.live.nodes.found()?.iter().filter(|node| placement::selects_node(&volume.nodes, node));
     nodes.max_by_key(|node| (node.ready, node.schedulable))

@@ -183,7 +183,7 @@ fn advise_on_wrong_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Optio
     let PlanContext { roster, resolved_intent, .. } = context;
     let is_at_rest =
         roster.has_quorum() && resolved_intent.replace.is_empty() && resolved_intent.restore.is_none();
-    let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
+    let blocks = plain_plan.is_blocked_by(Code::OtherCluster);
     if is_at_rest || blocks { identity::advise_on_identity_mismatches(context) } else { None }
 }
 

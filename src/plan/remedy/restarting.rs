@@ -115,18 +115,12 @@ fn may_stop_restarts(desired: &Desired, live: &Live, plan: &Plan, restarts: &[Re
         })
         .flat_map(|revision| differences(&revision.template, &set.body["spec"]["template"]))
         .any(|field| is_relevant(&field.path));
-    !changes_image(desired, plan) && (is_pod_outdated || changes_template(desired, plan, is_relevant))
+    !changes_image(desired, plan)
+        && (is_pod_outdated || plan.changed_template_fields(desired).any(is_relevant))
 }
 
 fn changes_image(desired: &Desired, plan: &Plan) -> bool {
-    changes_template(desired, plan, |path| path.ends_with(&format!("[{CONTAINER}].image")))
-}
-
-/// Whether the plan changes a field of the members' pod template whose path matches.
-fn changes_template(desired: &Desired, plan: &Plan, matches: impl Fn(&str) -> bool) -> bool {
-    let key = desired.names.stateful_set();
-    let mut fields = plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
-    fields.any(|field| field.path.starts_with("spec.template") && matches(&field.path))
+    plan.changed_template_fields(desired).any(|path| path.ends_with(&format!("[{CONTAINER}].image")))
 }
 
 /// Advises the planned `apply`, even if it is blocked at this moment because the killed members are down. Returns

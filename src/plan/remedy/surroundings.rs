@@ -8,7 +8,11 @@
 
 use super::{Advice, Remedy, blocker_help, edits};
 use crate::{
-    plan::{Code, Plan, model::context::PlanContext, trust::mismatch},
+    plan::{
+        Code, Plan,
+        model::{context::PlanContext, facts::certificate_in},
+        trust::mismatch,
+    },
     value::{member::quorum, message::message, object::ObjectKey, quantity::join_with_and},
     world::rules::certificates::TrustMismatch,
 };
@@ -44,8 +48,7 @@ pub fn renew_external_peer_certificate(context: PlanContext<'_>) -> Option<Remed
 }
 
 fn has_expired(PlanContext { observed, now, .. }: PlanContext<'_>, key: &ObjectKey) -> bool {
-    let certificate = observed.live.secrets.get(key).and_then(|secret| secret.certificate.as_ref());
-    matches!(certificate, Some(Ok(facts)) if facts.not_after <= now)
+    certificate_in(&observed.live, key).is_some_and(|facts| facts.not_after <= now)
 }
 
 /// Advises renewing the expired certificates of `[tls.existing]`, whose Secrets this tool never writes.

@@ -45,8 +45,7 @@ pub fn wait_for_restarting_member(
     let what = format!(
         "wait until the pod of {name} is Ready, and then apply again. It is restarting for the unfinished run"
     );
-    let is_blocked =
-        plain_plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::NoQuorum));
+    let is_blocked = plain_plan.is_blocked_by(Code::Unhealthy) || plain_plan.is_blocked_by(Code::NoQuorum);
     is_blocked.then(|| Remedy::ByHand { what: what.into() })
 }
 

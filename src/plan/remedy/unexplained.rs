@@ -18,7 +18,7 @@ use super::{
     new_pods::suggest_recreating_pods,
 };
 use crate::{
-    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::context::PlanContext},
+    plan::{Action, Code, Intent, Plan, data::restore::stalled, model::context::PlanContext},
     value::{
         command::Command,
         field,
@@ -71,14 +71,9 @@ pub fn generic_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Adv
     // A new pod or member would have the same network problem, and a guess does not justify deleting either. A disk
     // that is still attached elsewhere comes back by itself.
     let needs_no_new_pod = |cause: &Cause| cause.is_network_failure() || *cause == Cause::AttachedElsewhere;
-    if let Some(member) =
-        explained.filter(|member| member.cause_from_evidence().is_some_and(needs_no_new_pod))
-    {
-        let what = message!(
-            "{fix}. Then run {status} again",
-            fix = member.cause_from_evidence()?.suggest_fix(&member.name),
-            status = Command::tool("status")
-        );
+    if explained.and_then(|member| member.cause_from_evidence()).is_some_and(needs_no_new_pod) {
+        let fix = cure?;
+        let what = message!("{fix}. Then run {status} again", fix, status = Command::tool("status"));
         return Some(offer_recovery_without_quorum(context, Remedy::ByHand { what }));
     }
     if context.roster.has_quorum() {
@@ -118,7 +113,6 @@ fn advice_with_quorum(
     let lost = causes::members_to_replace(context);
     // Prefer a member that is not due to be replaced. That member's fault is what blocks replacing the others.
     let member = explained.or(stuck.iter().copied().min_by_key(|member| lost.contains(&member.name)))?;
-    let names = &context.desired.names;
     let is_down = |member: &MemberFacts<'_>| {
         context.roster.member_problem(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
     };
@@ -127,7 +121,7 @@ fn advice_with_quorum(
     let may_restart =
         down().filter(|member| member.pod.is_some_and(|pod| pod.is_running() && pod.was_ready()));
     let pods: Vec<&str> = may_restart.map(|member| member.name.as_str()).collect();
-    if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
+    if cure.is_none() && !pods.is_empty() && !context.desired.names.data_in_pods && lost.is_empty() {
         let silent =
             down().filter(|member| member.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
         let runtime = silent.filter_map(|member| member.pod?.node.as_ref()).next().map(|node| {
@@ -136,22 +130,12 @@ fn advice_with_quorum(
                  the runtime stops reading its log output"
             )
         });
-        return Some(
-            Remedy::Kubectl {
-                arguments: ["-n", &names.namespace, "delete", "pod"]
-                    .iter()
-                    .chain(&pods)
-                    .map(|word| (*word).to_owned())
-                    .collect(),
-                purpose: format!(
-                    "restarts {} without deleting any data. If that does not help, {GENERIC_FIX}{}",
-                    pods.join(" and "),
-                    runtime.unwrap_or_default()
-                )
-                .into(),
-            }
-            .into(),
+        let purpose = format!(
+            "restarts {} without deleting any data. If that does not help, {GENERIC_FIX}{}",
+            pods.join(" and "),
+            runtime.unwrap_or_default()
         );
+        return causes::delete(context, "pod", &pods, purpose).map(Advice::from);
     }
     // A running member still has its data, and a replacement would hit the same problem.
     let is_elsewhere = member.pod.is_some_and(Pod::is_running) && cure.is_some()
@@ -241,12 +225,7 @@ fn advise_with_recovery_as_last_resort(
     fix: Message,
     combine: fn(Message, &'static str, Remedy) -> Advice,
 ) -> Advice {
-    let plan_at = |now| {
-        PlannedAdvice::plan_with_needed_flags(
-            PlanContext { now, ..context },
-            Intent { restore: Some(Restore::Survivors), ..Intent::default() },
-        )
-    };
+    let plan_at = |now| PlannedAdvice::plan_recovery(PlanContext { now, ..context });
     let repaired_by = recent_repair_time(context).map(|at| at + REPAIR_GRACE_PERIOD);
     let recovery = plan_at(context.now);
     if recovery.plan.is_applicable() && repaired_by.is_none() {

@@ -27,17 +27,18 @@ use crate::{
 /// Returns the bindings in the stack file, plus the copies left over from earlier versions of the file.
 pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
     let wanted = desired.bindings().into_iter().map(|(_, binding)| binding);
-    wanted
-        .chain(bindings_from_secret_annotations(desired, live).filter(|old| !is_wanted(desired, old)))
-        .collect()
+    wanted.chain(leftover_copies(desired, live)).collect()
 }
 
 fn bindings_from_secret_annotations(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
     live.objects.values().filter_map(|found| binding_for_annotated_copy(&desired.names, found.found()?))
 }
 
-fn is_wanted(desired: &Desired, old: &Binding) -> bool {
-    desired.stack.tls.users.iter().any(|user| user.mounted.as_ref() == Some(&old.object.key))
+/// Returns the copies that earlier runs have written, and that no user in the stack file mounts.
+fn leftover_copies(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
+    let users = &desired.stack.tls.users;
+    bindings_from_secret_annotations(desired, live)
+        .filter(move |old| users.iter().all(|user| user.mounted.as_ref() != Some(&old.object.key)))
 }
 
 fn was_written(binding: &Binding, live: &Live) -> bool {
@@ -110,11 +111,7 @@ pub fn can_recover_password(desired: &Desired, live: &Live, secret: &str) -> Opt
 
 /// Adds the actions that write or empty bindings. Call this after all other steps have been planned.
 pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
-    let mut first = steps_to_empty_secret_copies(
-        plan,
-        bindings_from_secret_annotations(desired, live).filter(|old| !is_wanted(desired, old)),
-        live,
-    );
+    let mut first = steps_to_empty_secret_copies(plan, leftover_copies(desired, live), live);
     // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
     let stop = applications::index_after_source_stops(&plan.steps);
     let mut delayed = Vec::new();
@@ -212,7 +209,7 @@ pub fn add_to_repair(plan: &mut Draft, desired: &Desired, live: &Live) {
 pub fn add_to_destroy(plan: &mut Draft, desired: &Desired, live: &Live) {
     let deletes_secret =
         |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
-    let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
+    let at = plan.first_step_with(deletes_secret).unwrap_or(0);
     let mut steps = steps_to_empty_secret_copies(plan, bindings_from_secret_annotations(desired, live), live);
     // Approving a `destroy` already allows deleting the originals, so the copies need no extra allowance.
     steps.iter_mut().for_each(|step| step.costs.clear());

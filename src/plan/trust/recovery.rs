@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use serde_json::json;
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, SecretRequest},
     plan::{
         Action, Command, Cost, Draft, Intent, IssueReason, RecordDestination, Recovered, Restore,
         WarningCode, model::facts::is_missing_or_empty,
@@ -59,18 +59,18 @@ pub(super) fn reason_to_restore_ca(desired: &Desired, live: &Live, key: &ObjectK
 
 /// Returns the file and the public key hashes of the CA that the plan restores for this side. A CA in the namespace wins.
 fn stored_ca<'a>(desired: &Desired, live: &'a Live, side: Side) -> Option<(&'a str, &'a [String])> {
-    let key = desired.names.ca(side);
-    let is_generated =
-        desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none());
-    if !desired.stack.stores_cas()
-        || !is_generated
-        || !is_missing_or_empty(&key, live)
-        || !is_lost(desired, live)
-    {
+    let key = &ca_to_store(desired, side)?.object.key;
+    if !is_missing_or_empty(key, live) || !is_lost(desired, live) {
         return None;
     }
     let newest = live.records.as_ref()?.newest()?;
     Some((newest.cas_file.as_deref()?, newest.record.access.cas.as_ref()?.keys.get(&side)?))
+}
+
+/// Returns the CA of this side if the stack generates it, and stores it beside the backups.
+fn ca_to_store(desired: &Desired, side: Side) -> Option<&SecretRequest> {
+    let secret = desired.secrets.iter().find(|secret| secret.object.key == desired.names.ca(side))?;
+    (desired.stack.stores_cas() && secret.copy_of.is_none()).then_some(secret)
 }
 
 /// Returns the public key hashes of the CAs that the client CA's Secret holds, or will hold after this plan.
@@ -246,11 +246,7 @@ fn destination(desired: &Desired) -> RecordDestination {
         desired.stack.backup.as_ref().map(|backup| {
             sha256(&json!([backup.bucket, backup.endpoint, backup.account, backup.encrypt_to]))
         });
-    let generated = |side: Side| {
-        let secret = desired.secrets.iter().find(|secret| secret.object.key == desired.names.ca(side))?;
-        (desired.stack.stores_cas() && secret.copy_of.is_none())
-            .then(|| (side, secret.request.subject.clone()))
-    };
+    let generated = |side: Side| Some((side, ca_to_store(desired, side)?.request.subject.clone()));
     RecordDestination { store, cas: Side::BOTH.into_iter().filter_map(generated).collect() }
 }
 

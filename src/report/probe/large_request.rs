@@ -20,7 +20,7 @@ pub(super) fn add_result(probing: Probing<'_>, probed: &mut Probed, now: Timesta
             let seen = Seen::new("etcdctl to the Service", now, error);
             let failure =
                 StageFailure::new("small requests pass, but a request of 10 KB times out".to_owned(), seen);
-            let verdict = Verdict::from_failures_or(vec![failure], Verdict::Ok);
+            let verdict = Verdict::Failed { failures: vec![failure] };
             if let Some(stage) = probed.path.iter_mut().find(|stage| stage.stage == PathStage::Connection) {
                 *stage = Checked::client_stage(PathStage::Connection, verdict);
             }

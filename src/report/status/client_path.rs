@@ -72,19 +72,16 @@ pub fn check_client_path(
     let to_failures = |all: Vec<Mismatch<'_>>| {
         all.iter().map(|mismatch| endpoint_failure(desired, mismatch, now)).collect()
     };
-    let endpoints = match (&live.network.slices, roster.etcd_state) {
-        _ if !service.is_empty() => Verdict::not_checked("they follow from the Service"),
-        (Fetched::Found(_), Some(_)) => Verdict::from_failures_or(to_failures(of_clients), Verdict::Ok),
-        (Fetched::Found(_), None) => {
-            Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked("no member answers"))
-        }
-        (Fetched::Failed(why), _) => {
-            Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked(why))
-        }
-        (Fetched::Absent | Fetched::NotRead, _) => Verdict::from_failures_or(
-            to_failures(of_clients),
-            Verdict::not_checked("no EndpointSlice was read"),
-        ),
+    let endpoints = if service.is_empty() {
+        let otherwise = match &live.network.slices {
+            Fetched::Found(_) if roster.etcd_state.is_some() => Verdict::Ok,
+            Fetched::Found(_) => Verdict::not_checked("no member answers"),
+            Fetched::Failed(why) => Verdict::not_checked(why),
+            Fetched::Absent | Fetched::NotRead => Verdict::not_checked("no EndpointSlice was read"),
+        };
+        Verdict::from_failures_or(to_failures(of_clients), otherwise)
+    } else {
+        Verdict::not_checked("they follow from the Service")
     };
     let from_guard = roster
         .unreached_by_guard(live, now)

@@ -127,6 +127,6 @@ fn add_auxiliary_findings(
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.add_notes(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
-        schedule::add(status, desired, live, &live.jobs, now);
+        schedule::add(status, desired, live, now);
     }
 }

@@ -43,18 +43,21 @@ pub fn describe_unexplained_pvcs(desired: &Desired, observed: &Observed) -> Opti
 /// Whether the cluster has not been created yet. Returns false if any read failed. The caller must also check for
 /// unexplained PVCs.
 fn is_cluster_not_created(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
+    plan.failed_reads.is_empty() && has_no_known_cluster(desired, observed)
+}
+
+/// Whether there is neither a StatefulSet, nor a running member, nor a cluster record or its data.
+fn has_no_known_cluster(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
-    let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    let has_no_members = observed.members == Members::NotRunning;
-    absent && has_no_members && plan.failed_reads.is_empty() && !has_cluster_record_or_data(desired, live)
+    let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
+    is_gone && observed.members == Members::NotRunning && !has_cluster_record_or_data(desired, live)
 }
 
 /// If there is neither a StatefulSet nor a known cluster, returns the PVCs that might still hold data. The first
 /// member's PVC is ignored if it belongs to a move that never served clients.
 pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
     let live = &observed.live;
-    let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    if !is_gone || observed.members != Members::NotRunning || has_cluster_record_or_data(desired, live) {
+    if !has_no_known_cluster(desired, observed) {
         return Vec::new();
     }
     let first = desired.names.pvc(0).name;
@@ -90,8 +93,7 @@ pub fn cluster_wide_problems(
             all.into_iter().flatten().collect()
         }
         Members::NotRunning => {
-            let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
-            let known = stateful_set.is_some_and(|lookup| lookup.found().is_some())
+            let known = observed.live.object(&desired.names.stateful_set()).is_some()
                 || has_cluster_record_or_data(desired, &observed.live);
             let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             let destroyed = last

@@ -44,8 +44,9 @@ const DEFRAGMENTATION: Task = Task { what: "defragmentation", last_container: "d
 
 /// Reports the problems of the stack's CronJobs. Also advises deleting a Job that cannot end, unless there is other
 /// advice.
-pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jobs, now: Timestamp) {
+pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, now: Timestamp) {
     let Desired { stack, names, .. } = desired;
+    let jobs = &live.jobs;
     disk_waits::add(status, jobs, now);
     let problem = live.backup_problem.as_ref();
     let backup = live.object(&names.backup());

@@ -12,7 +12,7 @@
 //! posts as `github-actions[bot]`, including workflows on other branches, unless it has the token of an app.
 
 use super::{
-    Marker, Mentioned,
+    Marker, Mentioned, own_comments,
     request::{Note, Request, Review, Verdict},
 };
 
@@ -92,15 +92,13 @@ fn find_own_comment_for_file<'a>(
     notes: &'a [Note],
     me: &str,
 ) -> Result<(&'a Note, Marker, Mentioned), String> {
-    let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
-    let match_note = |note: &'a Note| {
-        let marker = Marker::read(&note.body)?;
+    let match_note = |(note, marker): (&'a Note, Marker)| {
         let entries = marker.stacks.iter().filter(|entry| is_same_file(&entry.file, file));
         let [mentioned] = entries.collect::<Vec<_>>()[..] else { return None };
         let mentioned = mentioned.clone();
         Some((note, marker, mentioned))
     };
-    let mut found: Vec<_> = notes.iter().filter(is_mine).filter_map(match_note).collect();
+    let mut found: Vec<_> = own_comments(notes, me).filter_map(match_note).collect();
     match found.len() {
         0 => Err(format!("`{me}` wrote no comment about `{file}`")),
         1 => Ok(found.remove(0)),

@@ -2,7 +2,7 @@
 
 use super::{CiRun, Marker, Mentioned, Part, State};
 use crate::output::{
-    plan_file::{Content, PlanFile},
+    plan_file::{Content, PlanFile, StoredPlan},
     render::{Limit, Links, News, PlanWithStatus, by_danger, count, markdown},
 };
 
@@ -32,9 +32,10 @@ pub fn body(parts: &[Part<'_>], run: &CiRun, name: &str, limit: Limit) -> Body {
         run: url.as_deref(),
         plans: artifact.as_deref(),
     };
+    let most_dangerous_first = by_danger(&sections);
     let mut marker = Marker {
         name: name.to_owned(),
-        stacks: marker_entries(&sections),
+        stacks: most_dangerous_first.iter().map(marker_entry).collect(),
         head: head.clone(),
         base: base.clone(),
         run: *started_at,
@@ -42,10 +43,11 @@ pub fn body(parts: &[Part<'_>], run: &CiRun, name: &str, limit: Limit) -> Body {
         truncated: false,
     };
     let has_dropped_stacks = shorten_marker(&mut marker, limit);
-    let dropped = by_danger(&sections).split_off(marker.stacks.len());
+    let dropped = &most_dangerous_first[marker.stacks.len()..];
     let unapprovable = dropped
         .iter()
-        .filter(|section| marker_entry(section).plan.is_some() && has_changes(section.saved))
+        .filter(|section| marker_entry(section).plan.is_some())
+        .filter(|section| section.saved.stored_plan().is_some_and(StoredPlan::has_work))
         .count();
     let note = if unapprovable > 0 { unapprovable_plans_warning(unapprovable) } else { String::new() };
     // The marker is measured with `truncated: false`. Changing that to `true` later only shortens the marker.
@@ -73,12 +75,6 @@ fn shorten_marker(marker: &mut Marker, limit: Limit) -> bool {
     marker.stacks.len() < original_count
 }
 
-fn has_changes(saved: &PlanFile) -> bool {
-    saved.stored_plan().is_some_and(|stored| {
-        !stored.plan.is_empty() || stored.unfinished.is_some() || !stored.plan.once.operations.is_empty()
-    })
-}
-
 fn unapprovable_plans_warning(plans: usize) -> String {
     format!(
         "⚠️ **{} cannot be approved here**: the digests do not fit into one comment. Split the plans across \
@@ -86,11 +82,6 @@ fn unapprovable_plans_warning(plans: usize) -> String {
          different `--combine NAME`.\n",
         count(plans, "plan")
     )
-}
-
-/// Returns a marker entry for each stack, with the most dangerous plan first.
-fn marker_entries(plans: &[PlanWithStatus<'_>]) -> Vec<Mentioned> {
-    by_danger(plans).iter().map(marker_entry).collect()
 }
 
 fn marker_entry(plan_with_status: &PlanWithStatus<'_>) -> Mentioned {

@@ -12,7 +12,7 @@
 
 use jiff::Timestamp;
 
-use super::{Marker, request::Note};
+use super::{Marker, own_comments, request::Note};
 use crate::output::render::volatile::{DATABASE, LEADER, ON_BASE, SEPARATOR};
 
 /// The changes to make to a pull request's comments.
@@ -75,10 +75,8 @@ pub fn decide(notes: &[Note], me: &str, marker: &Marker, body: &str, missing: Mi
 
 /// Returns the visible comments by `me` that match `marker`, oldest first.
 fn own_comments_matching_marker<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a Note, Marker)> {
-    let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
-    let marked = notes.iter().filter(is_mine).filter_map(|note| Some((note, Marker::read(&note.body)?)));
     let mut ours: Vec<(&Note, Marker)> =
-        marked.filter(|(_, existing)| is_same_comment(existing, marker)).collect();
+        own_comments(notes, me).filter(|(_, existing)| is_same_comment(existing, marker)).collect();
     ours.sort_by_key(|(note, _)| (note.created_at, note.id));
     ours
 }

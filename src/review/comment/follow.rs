@@ -89,7 +89,7 @@ impl Followed {
     /// # Errors
     ///
     /// Fails if the run may have printed a summary that could not be read. Its result is then unknown.
-    pub fn end(mut self) -> Result<State, UnreadableEvents> {
+    pub fn end(self) -> Result<State, UnreadableEvents> {
         if self.has_summary {
             return Ok(self.state);
         }
@@ -104,7 +104,7 @@ impl Followed {
             _ => None,
         };
         let unknown = || "the run ended without a result: check its log".to_owned();
-        Ok(State::Failed { step, lines: vec![self.first_error.take().unwrap_or_else(unknown)] })
+        Ok(State::Failed { step, lines: vec![self.first_error.unwrap_or_else(unknown)] })
     }
 }
 

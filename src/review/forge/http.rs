@@ -100,18 +100,11 @@ impl RetryBudget {
         RetryBudget { left: Arc::new(AtomicU64::new(milliseconds)), now }
     }
 
-    /// Deducts `wait` from the budget.
-    ///
-    /// # Errors
-    ///
-    /// If the budget is too small, leaves it unchanged and returns the remaining seconds.
-    fn deduct_wait(&self, wait: Duration) -> Result<(), u64> {
+    /// Deducts `wait` from the budget. If the budget is too small, leaves it unchanged and returns false.
+    fn deduct_wait(&self, wait: Duration) -> bool {
         let wanted = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
         let take = |left: u64| left.checked_sub(wanted);
-        self.left
-            .try_update(Ordering::Relaxed, Ordering::Relaxed, take)
-            .map(|_| ())
-            .map_err(|left| left / 1000)
+        self.left.try_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
 }
 
@@ -206,7 +199,7 @@ impl Http {
                     (error, backoff(tries))
                 }
             };
-            if tries >= MAX_ATTEMPTS || self.retry_budget.deduct_wait(wait).is_err() {
+            if tries >= MAX_ATTEMPTS || !self.retry_budget.deduct_wait(wait) {
                 return Err(error);
             }
             tokio::time::sleep(wait).await;

@@ -13,7 +13,7 @@
 
 use serde_json::{Map, Value, json};
 
-use super::{OURS, Path, owners, takeover::merge_field_sets};
+use super::{OURS, Path, managed_fields_entries, owners, takeover::merge_field_sets};
 use crate::value::object::{NOT_SHOWN, Object, items};
 
 /// Three states of one field. `None` means that the field is absent.
@@ -52,7 +52,7 @@ pub fn with_old_values(applied: &Object, live: &Value, old: &Value) -> Option<Ob
 /// Returns the `managedFields` of `live`, in which other managers again own the fields of the pod template that they
 /// owned in `old`. Returns `None` if they have lost no such field.
 pub fn with_old_template_owners(live: &Value, old: &Value) -> Option<Value> {
-    let entries_of = |body: &Value| Vec::from_iter(items(&body["metadata"]["managedFields"]).cloned());
+    let entries_of = |body: &Value| Vec::from_iter(managed_fields_entries(body).cloned());
     let template = Path::of(&["spec", "template"]);
     let current = owners(live);
     let mut entries = entries_of(live);

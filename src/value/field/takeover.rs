@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use super::{OURS, Owner, Path, owners};
+use super::{OURS, Owner, Path, managed_fields_entries, owners};
 
 /// The manager name that the API server gives to fields that were set before it started tracking managers.
 pub const NOBODY: &str = "before-first-apply";
@@ -90,12 +90,11 @@ fn is_set_by_apply(path: &Path, wanted: &Value) -> bool {
 
 /// Returns the object's `managedFields` with the predecessors' fields transferred to us.
 pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
-    let entries = body.pointer("/metadata/managedFields").and_then(Value::as_array);
     let owners = owners(body);
     let is_ours = |owner: &Owner| {
         owner.is_us() || predecessors.iter().any(|predecessor| predecessor.matches_owner(owner))
     };
-    let pairs = || entries.into_iter().flatten().zip(&owners);
+    let pairs = || managed_fields_entries(body).zip(&owners);
     let transferred = pairs().filter(|(_, owner)| is_ours(owner));
     let fields = transferred.fold(Map::new(), |all, (entry, _)| {
         merge_field_sets(all, entry["fieldsV1"].as_object().cloned().unwrap_or_default())

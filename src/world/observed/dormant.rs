@@ -8,7 +8,7 @@ use std::mem;
 
 use super::{
     Pvc, Served,
-    journal::{AccountRecord, AuthRecord, DormantCluster, Journal},
+    journal::{AccountRecord, AuthRecord, BootstrapRecord, DormantCluster, Journal},
 };
 use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
 
@@ -18,8 +18,7 @@ impl Journal {
     pub fn use_data_dir(&mut self, data_dir: &str) {
         let Some(next) = self.dormant_clusters.remove(data_dir) else { return };
         let auth = if next.is_new { self.auth_after_restore() } else { next.auth };
-        let old_version = self.data_dir.as_deref().and_then(|data_dir| self.version_being_replaced(data_dir));
-        let old_version = old_version.map(str::to_owned).or_else(|| self.version.clone());
+        let old_version = self.version_of_active_data().map(str::to_owned);
         // `from_version` only applies to the data in the old directory.
         self.from_version = None;
         let outgoing = DormantCluster {
@@ -123,10 +122,8 @@ impl Journal {
     /// Whether a move has stopped its source and then lost the volume that holds the copied data.
     pub(crate) fn has_lost_moved_data(&self, pvcs: &[Pvc]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
-        let mut bootstraps =
-            self.dormant_clusters.values().flat_map(|cluster| &cluster.bootstrap).chain(&self.bootstrap);
         is_stopped
-            && bootstraps.any(|bootstrap| {
+            && self.bootstraps().any(|bootstrap| {
                 bootstrap.pvc_uid.as_ref().is_some_and(|uid| !Pvc::is_listed_with_volume(pvcs, uid))
             })
     }
@@ -152,6 +149,17 @@ impl Journal {
     pub fn version_being_replaced(&self, data_dir: &str) -> Option<&str> {
         let restored = self.unfinished_restore()?;
         if restored.instead_of.as_deref() == Some(data_dir) { restored.old_version.as_deref() } else { None }
+    }
+
+    /// Returns the etcd version of the data in the active directory, even while a restore is replacing that data.
+    pub(super) fn version_of_active_data(&self) -> Option<&str> {
+        let replaced = self.data_dir.as_deref().and_then(|data_dir| self.version_being_replaced(data_dir));
+        replaced.or(self.version.as_deref())
+    }
+
+    /// Returns the bootstrap records of the dormant clusters and of the current cluster.
+    pub(super) fn bootstraps(&self) -> impl Iterator<Item = &BootstrapRecord> {
+        self.dormant_clusters.values().flat_map(|cluster| &cluster.bootstrap).chain(&self.bootstrap)
     }
 
     /// Counts the clusters that the members have used, including the current one.

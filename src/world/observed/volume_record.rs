@@ -136,12 +136,7 @@ fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_data_dir: O
 
 /// Returns true if the active cluster or a dormant one was restored from the snapshot with this SHA-256.
 fn has_cluster_restored_from(journal: &Journal, sha256: &str) -> bool {
-    journal
-        .dormant_clusters
-        .values()
-        .filter_map(|cluster| cluster.bootstrap.as_ref())
-        .chain(&journal.bootstrap)
-        .any(|bootstrap| bootstrap.snapshot.as_deref() == Some(sha256))
+    journal.bootstraps().any(|bootstrap| bootstrap.snapshot.as_deref() == Some(sha256))
 }
 
 /// If an unfinished run is restoring a snapshot, returns the snapshot's SHA-256 and file name.
@@ -167,11 +162,7 @@ fn journal_subset_to_store(journal: &Journal) -> Journal {
     };
     // We want the etcd version of the data in the active directory. If a restore is replacing that data, the
     // version is kept in the unfinished run, which the record does not include.
-    let version = journal
-        .data_dir
-        .as_deref()
-        .and_then(|data_dir| journal.version_being_replaced(data_dir))
-        .or(journal.version.as_deref());
+    let version = journal.version_of_active_data();
     Journal {
         bootstrap: journal.bootstrap.clone(),
         cluster_id: journal.cluster_id,

@@ -16,7 +16,7 @@ use crate::{
 /// mount the first member's volume.
 pub fn abandons_restore(journal: &Journal, steps: &[Step]) -> bool {
     let restores = |action: &Action| matches!(action, Action::Restore { .. });
-    let was_begun = journal.unfinished().is_some_and(|run| run.resolved_intent.restore.is_some());
+    let was_begun = journal.unfinished_restore().is_some();
     was_begun && !steps.iter().flat_map(|step| &step.actions).any(restores)
 }
 

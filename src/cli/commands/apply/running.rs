@@ -2,7 +2,7 @@
 
 use std::{cell::Cell, time::Duration};
 
-use super::{PlanRound, resume, show_and_check, view_without_hints};
+use super::{PlanRound, resume, show_and_check};
 use crate::{
     cli::{
         approval::Approving,
@@ -181,7 +181,7 @@ impl Supervisor for Applying<'_> {
             Refused::Blocked(planned) => {
                 let plan = &planned.plan;
                 let about = About { file: &self.loaded.file, permissions: allowances, unfinished: None };
-                let view = View { made_namespace: steps_before > 0, ..view_without_hints(about, 0) };
+                let view = View { made_namespace: steps_before > 0, ..View::new(about, 0) };
                 self.output.say_rendered(&render::plan(plan, view, self.output.progress));
                 let what = message!(
                     "the plan can no longer be applied: {why}",

@@ -18,7 +18,11 @@ use crate::{
         arguments::{Backups, Global},
         exit::Exit,
         files::snapshots::{finder, report_store_error},
-        terminal::{consent::prompt_for_answer, output::Output, transfers::with_progress},
+        terminal::{
+            consent::{name_prompt, prompt_for_answer},
+            output::Output,
+            transfers::with_progress,
+        },
     },
     engine::stack_file::StackFile,
     value::{
@@ -52,12 +56,8 @@ pub async fn delete(
     let list = format_snapshots(&rows, &store.place().to_string(), output.now(), output.stdout_style);
     output.print_partial_result(&format!("To delete: {list}"))?;
     if !arguments.auto_approve {
-        let question = format!(
-            "This permanently deletes {}. Type the stack's name, `{}`, to confirm:",
-            count(snapshots.len(), "snapshot"),
-            stack.name
-        );
-        if !prompt_for_answer(question, &stack.name, output) {
+        let what = format!("This permanently deletes {}.", count(snapshots.len(), "snapshot"));
+        if !prompt_for_answer(name_prompt(&what, &stack.name), &stack.name, output) {
             output.say("Nothing was deleted.");
             return Err(Exit::Error);
         }

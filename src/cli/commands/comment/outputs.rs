@@ -58,8 +58,7 @@ pub fn append_outputs(path: &Path, plans: &[PlanFile], url: Option<&str>) -> io:
 fn worst_exit(plans: &[PlanFile]) -> Exit {
     let exit_of = |saved: &PlanFile| match saved.stored_plan() {
         Some(stored) => {
-            let has_work = plan::has_work(&stored.plan, stored.unfinished.as_ref());
-            let if_applicable = if has_work { Exit::Changes } else { Exit::Success };
+            let if_applicable = if stored.has_work() { Exit::Changes } else { Exit::Success };
             plan::exit_code_for_plan(&stored.plan, &Allowances::default(), if_applicable)
         }
         None => Exit::Error,

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use super::{exit_code_for_plan, has_work};
+use super::exit_code_for_plan;
 use crate::{
     cli::{
         arguments::{Format, Global, Intents},
@@ -26,8 +26,8 @@ use crate::{
     clients::kubernetes,
     engine::stack_file::StackFile,
     output::{
-        plan_file::{Content, PlanFile, StoredPlan},
-        render::{self, About, Detail, Hint, Style, View},
+        plan_file::{Content, PlanFile, StoredPlan, has_work},
+        render::{self, About, Hint, Style, View},
     },
     plan::{
         Advice, Allowances, Caller, CompactPlan, Intent, Plan, Restore, Warning, destination::Destination,
@@ -325,12 +325,11 @@ impl<'a> PlanOptions<'a> {
             None => Hint::File { whole_digest, target: &stack_file, flags: &flags },
         };
         let hint = (self.hints && !planned.loaded.is_from_helm_template()).then_some(hint);
-        let about = self.render_context(planned);
-        let detail = Detail::from_verbosity(self.global.verbose);
+        let view =
+            View { hint, shared_warnings, ..View::new(self.render_context(planned), self.global.verbose) };
         let advice = planned.advice.as_ref().map(|advice| render::advice(advice, &target, style));
         let plan = planned.plan.full();
-        let mut text =
-            render::plan(&plan, View { about, detail, made_namespace: false, hint, shared_warnings }, style);
+        let mut text = render::plan(&plan, view, style);
         if planned.loaded.is_from_helm_template()
             && let Some(flag) = helm::helm_approval_flag(&planned.loaded.text, &plan)
         {

@@ -34,7 +34,7 @@ pub async fn plan_many(
     output: &Output,
 ) -> Result<Exit, Exit> {
     if let Some(out) = &options.out {
-        out.prepare_dirs(&Vec::from_iter(&files), output)?;
+        out.prepare_dirs(&files, output)?;
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);

@@ -6,6 +6,7 @@ use tokio::{net::lookup_host, time::sleep};
 
 use crate::{
     backup::this_install::Bootstrap,
+    cli::non_empty_env,
     desired::install::{
         DATA_DIR_VARIABLE, ID_VARIABLE, PEER_URL_VARIABLE, SERVICE_IP_VARIABLE, SERVICE_VARIABLE,
         TOKEN_VARIABLE,
@@ -18,23 +19,23 @@ const DNS_CACHE_TIME: Duration = Duration::from_secs(30);
 
 /// Returns the container's install. Its ID is unknown if an earlier release has created the pod's template.
 pub fn from_environment(namespace: &str, stack: &str) -> Install {
-    let token = variable(TOKEN_VARIABLE);
-    let data_dir = variable(DATA_DIR_VARIABLE);
+    let token = non_empty_env(TOKEN_VARIABLE);
+    let data_dir = non_empty_env(DATA_DIR_VARIABLE);
     let bootstrap = Bootstrap {
         namespace,
         stack,
-        peer_url: &variable(PEER_URL_VARIABLE).unwrap_or_default(),
+        peer_url: &non_empty_env(PEER_URL_VARIABLE).unwrap_or_default(),
         token: token.as_deref(),
         data_dir: data_dir.as_deref(),
     };
-    Install { id: variable(ID_VARIABLE), random_cluster_ids: bootstrap.random_cluster_ids() }
+    Install { id: non_empty_env(ID_VARIABLE), random_cluster_ids: bootstrap.random_cluster_ids() }
 }
 
 /// Returns the cluster IP that the CronJob has recorded, unless the client Service is found to still have it. The Job may
 /// then be running in a restored copy of the namespace. Returns `None` in pods that have no recorded IP.
 pub async fn unconfirmed_service_ip() -> Option<IpAddr> {
-    let service = variable(SERVICE_VARIABLE)?;
-    let recorded: IpAddr = variable(SERVICE_IP_VARIABLE)?.parse().ok()?;
+    let service = non_empty_env(SERVICE_VARIABLE)?;
+    let recorded: IpAddr = non_empty_env(SERVICE_IP_VARIABLE)?.parse().ok()?;
     if resolves_to(&service, recorded).await {
         return None;
     }
@@ -45,8 +46,4 @@ pub async fn unconfirmed_service_ip() -> Option<IpAddr> {
 
 async fn resolves_to(host: &str, ip: IpAddr) -> bool {
     lookup_host((host, 0)).await.is_ok_and(|mut found| found.any(|address| address.ip() == ip))
-}
-
-fn variable(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
 }

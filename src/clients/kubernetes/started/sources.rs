@@ -14,7 +14,7 @@ use super::{Member, Process};
 use crate::{
     clients::kubernetes::secret,
     value::{
-        object::{Kind, ObjectKey, items},
+        object::{Kind, Named, ObjectKey, items},
         options::{OF_GO, OF_STOP_HOOKS, Unseen, command_line, may_set_an_option, runs_etcd_directly},
     },
 };
@@ -103,7 +103,7 @@ impl Sources<'_> {
         let mut env = env.filter_map(|entry| object_and_key_of_env_entry(self.member, entry));
         let changed = || env.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
         if let Some(object) = env_from.next().or_else(changed) {
-            return Err(format!("`{}`", kind_and_name(&object)));
+            return Err(format!("`{}`", Named::from(&object)));
         }
         let variables = self.resolve_variables();
         let arguments = command_line(etcd).skip(1).map(|word| expand_variables(word, &variables)).collect();
@@ -121,7 +121,7 @@ impl Sources<'_> {
         for object in env_from.filter(|object| object.kind == Kind::Secret) {
             if let Some(Err(reason)) = self.objects.get(&object) {
                 return Err((
-                    format!("`{}`", kind_and_name(&object)),
+                    format!("`{}`", Named::from(&object)),
                     format!("that Secret cannot be read ({reason})"),
                 ));
             }
@@ -154,7 +154,7 @@ impl Sources<'_> {
             places.iter().rev().find_map(|(object, key)| Some((object, key, self.data(object).remove(key)?)));
         match found {
             Some((object, key, _)) if !self.is_unchanged(object, key) => {
-                Err(Unseen::Changed { object: kind_and_name(object) })
+                Err(Unseen::Changed { object: Named::from(object).to_string() })
             }
             found => Ok(found.map(|(.., text)| text)),
         }
@@ -226,10 +226,6 @@ impl Sources<'_> {
             .collect();
         !times.is_empty() && times.iter().all(|time| time.is_some_and(|time| time <= self.member.started_at))
     }
-}
-
-fn kind_and_name(object: &ObjectKey) -> String {
-    format!("{}/{}", object.kind, object.name)
 }
 
 /// Expands `$(NAME)` as the kubelet does: `$$` becomes `$`, and unknown names are left as they are.

@@ -86,7 +86,7 @@ impl LiveWorld {
             }
         };
         self.while_renewing_lock(async {
-            match self.send_member_request(via, watch).await?.or_fail(Failure::from)? {
+            match self.send_member_request(via, watch).await? {
                 WatchOutcome::Complete(changed) => Ok(changed),
                 WatchOutcome::Incomplete(failure) => Err(failure),
             }

@@ -15,25 +15,8 @@ use crate::{
     world::observed::Lookup,
 };
 
-/// The outcome of a request to a member, before any error is classified as a `Failure`.
-#[must_use]
-pub(super) enum RequestOutcome<T> {
-    Succeeded(T),
-    Failed(etcd::Error),
-}
-
-impl<T> RequestOutcome<T> {
-    /// Returns the response, or the `Failure` that `classify` assigns to the error.
-    pub(super) fn or_fail(self, classify: impl FnOnce(etcd::Error) -> Failure) -> Result<T, Failure> {
-        match self {
-            RequestOutcome::Succeeded(response) => Ok(response),
-            RequestOutcome::Failed(error) => Err(classify(error)),
-        }
-    }
-}
-
 impl LiveWorld {
-    /// Sends a request to a member. A `Failure` means that no client could be created, so nothing was sent.
+    /// Sends a request to a member.
     ///
     /// If the member does not respond, the next request reads its pod again. The pod may have restarted with
     /// a different port or TLS setting.
@@ -41,14 +24,12 @@ impl LiveWorld {
         &self,
         ordinal: usize,
         request: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
-    ) -> Result<RequestOutcome<T>, Failure> {
-        match request(self.client(ordinal).await?).await {
-            Ok(response) => Ok(RequestOutcome::Succeeded(response)),
-            Err(error) => {
-                self.drop_client_on_connection_error(ordinal, &error).await;
-                Ok(RequestOutcome::Failed(error))
-            }
+    ) -> Result<T, Failure> {
+        let response = request(self.client(ordinal).await?).await;
+        if let Err(error) = &response {
+            self.drop_client_on_connection_error(ordinal, error).await;
         }
+        Ok(response?)
     }
 
     /// Downloads a member's database while renewing the lock. Like `send_member_request`, this drops the cached client if the
@@ -69,7 +50,7 @@ impl LiveWorld {
     }
 
     /// Drops a member's cached client if the error may be a connection failure.
-    async fn drop_client_on_connection_error(&self, ordinal: usize, error: &etcd::Error) {
+    pub(super) async fn drop_client_on_connection_error(&self, ordinal: usize, error: &etcd::Error) {
         if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
         {
             self.members.lock().await.remove(&ordinal);

@@ -22,9 +22,8 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         let recorded = &self.journal.members;
-        let ordinals = || recorded.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut lost = Vec::new();
-        for ordinal in ordinals() {
+        for ordinal in self.recorded_ordinals() {
             let name = self.names.member(ordinal);
             let is_lost = match self.world.pod(ordinal).await {
                 Lookup::Found(pod) => recorded.get(&name).is_some_and(|record| record.pvc_uid != pod.uid),
@@ -40,7 +39,7 @@ impl<W: World> Run<'_, W> {
         }
         // The journal may be outdated, because members can have been removed or have rejoined. Keep waiting if a
         // quorum confirms the member list.
-        for ordinal in ordinals() {
+        for ordinal in self.recorded_ordinals() {
             if self.world.members(ordinal).await.is_ok() {
                 return Ok(());
             }

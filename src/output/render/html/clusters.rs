@@ -91,6 +91,7 @@ fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Html {
         } };
     };
     let version = status.members.iter().find_map(|member| member.version.as_deref()).unwrap_or("-");
+    let last_backup = describe_last_backup(status).unwrap_or_else(|| "-".to_owned());
     let applied = match status.pending.state {
         PendingState::None => "applied",
         PendingState::Changes => "pending changes",
@@ -104,13 +105,9 @@ fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Html {
         td { (members(status)) }
         td { (version) }
         td { (fullest_database_gauge(&status.members)) }
-        td { (last_backup_time(status)) }
+        td { (last_backup) }
         td { (applied) }
     } }
-}
-
-fn last_backup_time(status: &ClusterStatus) -> String {
-    describe_last_backup(status).unwrap_or_else(|| "-".to_owned())
 }
 
 /// Renders a usage gauge for the member whose database is closest to its quota.

@@ -3,10 +3,9 @@
 //! The object diffs are shortened first, starting with the longest. After that, whole sections are dropped.
 
 /// The level of detail for one object's diff.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     /// The full diff.
-    #[default]
     Whole,
     /// One truncated line per field, without fields set by server defaults or admission control.
     Lines,
@@ -17,10 +16,9 @@ pub enum Level {
 }
 
 /// Which sections of the plan are shown. Each variant also omits everything that the previous one omits.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Sections {
     /// Shows every section.
-    #[default]
     Whole,
     /// Omits foreign fields and checks.
     NoChecks,

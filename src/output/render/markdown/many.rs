@@ -327,8 +327,7 @@ fn section_title(group: &[&PlanWithStatus<'_>]) -> String {
 }
 
 fn has_status_update(plan_with_status: &PlanWithStatus<'_>) -> bool {
-    plan_with_status.news.is_some()
-        && !matches!(plan_with_status.saved, PlanFile { content: Content::NoPlan(_), .. })
+    plan_with_status.news.is_some() && plan_with_status.saved.stored_plan().is_some()
 }
 
 /// Returns a plan's relative share of the available space.

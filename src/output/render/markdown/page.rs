@@ -16,7 +16,7 @@ use crate::{
         render::{
             cost::summarize_impact,
             foreign::{describe_kept_or_lost, non_blocking_fields},
-            plan::{describe_etcd_state, open, resumes},
+            plan::{describe_etcd_state, has_nothing_to_report, open, resumes},
             steps::{Remark, lowest, remarks},
             style::{PLAIN, count},
             volatile::SEPARATOR,
@@ -81,20 +81,14 @@ pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
     }
 }
 
-/// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
-fn has_nothing_to_report(plan_with_status: &PlanWithStatus<'_>, plan: &Plan) -> bool {
-    plan_with_status.news.is_none()
-        && plan.is_empty()
-        && plan.failed_reads.is_empty()
-        && plan.once.operations.is_empty()
-}
-
 impl Page<'_> {
     /// Renders the plan at the given levels of detail.
     fn render(&self, levels: &Levels) -> String {
         let text = match &self.plan_with_status.saved.content {
             Content::NoPlan(diagnostics) => self.render_failure(diagnostics, levels),
-            Content::Plan(stored) if has_nothing_to_report(self.plan_with_status, &stored.plan) => {
+            Content::Plan(stored)
+                if self.plan_with_status.news.is_none() && has_nothing_to_report(&stored.plan) =>
+            {
                 self.render_no_changes(stored, levels)
             }
             Content::Plan(stored) => self.render_plan(stored, levels),

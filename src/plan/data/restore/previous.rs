@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{lost::is_beyond_repair, pending};
+use super::{lost::is_beyond_repair, pending_run};
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
@@ -33,15 +33,12 @@ pub(super) fn previous_data_directory(
     roster: &Roster<'_>,
 ) -> Result<String, Blocked> {
     let refuse = |reason: String, help: Message| Err(Blocked::because(Code::NothingToRestore, reason, help));
-    let journal = live.journal.found();
-    let begun =
-        journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.resolved_intent));
     // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
     let is_abandon_enough = || {
         roster.has_quorum()
             || !data_dirs::may_have_newer_directory(desired, live) && !is_beyond_repair(desired, live, roster)
     };
-    if begun.is_some_and(|begun| !begun.is_undo()) && is_abandon_enough() {
+    if pending_run(desired, live).is_some_and(|(_, begun)| !begun.is_undo()) && is_abandon_enough() {
         return refuse(
             "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
                 .to_owned(),
@@ -51,7 +48,7 @@ pub(super) fn previous_data_directory(
             ),
         );
     }
-    let Some((data_dir, previous)) = journal.and_then(Journal::previous) else {
+    let Some((data_dir, previous)) = live.journal.found().and_then(Journal::previous) else {
         return refuse(
             format!(
                 "the journal of stack `{}` records no restore, so there is no earlier data to return to",

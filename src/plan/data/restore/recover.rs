@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use super::{
     FOREIGN_DATA_REVISION,
     lost::{is_mostly_lost, may_revive, voters},
-    pending, stalled,
+    pending_run, stalled,
 };
 use crate::{
     plan::{
@@ -27,10 +27,7 @@ use crate::{
         message::{Message, message},
     },
     world::{
-        observed::{
-            Journal, Observed,
-            journal::{RestoreSource, Restored},
-        },
+        observed::{Journal, Observed},
         roster::{MemberFacts, Roster, pvc_names_of},
     },
 };
@@ -134,13 +131,12 @@ fn check_recovery_is_needed(
     when: RecoverWhen,
 ) -> Option<Blocked> {
     let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
-    let run = live.journal.found().and_then(Journal::unfinished);
     if !live.has_read_pvcs_pods_and_journal() {
         let reason = "the stack's PVCs, pods or journal could not be read, so this tool cannot tell whether any data is lost";
         return not_yet(reason, "plan again once they can be read");
     }
     if roster.has_quorum() {
-        let help = if run.is_some_and(|run| run.resolved_intent.restore.is_some()) {
+        let help = if live.journal.found().and_then(Journal::unfinished_restore).is_some() {
             "`--abandon` drops the unfinished recovery"
         } else {
             "run `status` to check each member"
@@ -170,10 +166,10 @@ fn check_recovery_is_needed(
         return not_yet("the journal does not record enough members to form a quorum", help);
     }
     // Stopped members have no logs to show that they cannot start.
-    let begun = run.and_then(|run| pending(desired, live, &run.resolved_intent));
+    let begun = pending_run(desired, live);
     if when == RecoverWhen::Down
         || is_mostly_lost(desired, live, roster)
-        || begun.is_some_and(Restored::is_recovery) && is_scaled_to_zero(desired, live)
+        || begun.is_some_and(|(_, begun)| begun.is_recovery()) && is_scaled_to_zero(desired, live)
     {
         return None;
     }
@@ -260,10 +256,8 @@ fn data_gone_error(context: PlanContext<'_>, all_voters: &[&MemberFacts<'_>]) ->
 
 /// The revision of the snapshot that an interrupted recovery has saved; `None` if there is none.
 fn saved_snapshot_revision(context: PlanContext<'_>) -> Option<i64> {
-    let run = context.observed.live.journal.found()?.unfinished()?;
-    pending(context.desired, &context.observed.live, &run.resolved_intent)
-        .filter(|begun| begun.is_recovery())?;
-    Some(run.snapshot.as_ref()?.revision)
+    let (run, begun) = pending_run(context.desired, &context.observed.live)?;
+    if begun.is_recovery() { Some(run.snapshot.as_ref()?.revision) } else { None }
 }
 
 fn join_names(members: &[&MemberFacts<'_>]) -> String {
@@ -287,17 +281,10 @@ fn unreachable_volume_help(members: &[&MemberFacts<'_>]) -> Option<String> {
 fn saved_snapshot_help(
     PlanContext { desired, observed: Observed { live, .. }, .. }: PlanContext<'_>,
 ) -> Option<String> {
-    let run = live.journal.found()?.unfinished()?;
-    let restored = pending(desired, live, &run.resolved_intent)?;
+    let (run, restored) = pending_run(desired, live)?;
     let path = &run.snapshot.as_ref()?.path;
     let who = run.who.split('/').next().unwrap_or_default();
-    let resume = match restored.source {
-        RestoreSource::Survivors => "resume the recovery on that machine, or ",
-        RestoreSource::Snapshot { .. }
-        | RestoreSource::DataDir(_)
-        | RestoreSource::Rebuild
-        | RestoreSource::Cluster(_) => "",
-    };
+    let resume = if restored.is_recovery() { "resume the recovery on that machine, or " } else { "" };
     Some(format!(
         "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \
          or a copy of it to `--restore`"

@@ -154,7 +154,7 @@ fn first_member_short_of_space<'a>(
     }
     remaining_members_with_pvcs(context).find_map(|member| {
         let free = *context.observed.live.free_bytes.get(&member.name)?.as_ref().ok()?;
-        (free < needs).then(|| (member, Quantity::in_mebibytes(free >> 20 << 20)))
+        (free < needs).then(|| (member, Quantity::in_whole_mebibytes(free)))
     })
 }
 

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    FOREIGN_DATA_REVISION, pending,
+    FOREIGN_DATA_REVISION, pending_run,
     recover::{Remains, recoverable_data_on_request},
 };
 use crate::{
@@ -122,10 +122,6 @@ fn interrupted_restore_with_snapshot<'a>(
     desired: &Desired,
     live: &'a Live,
 ) -> Option<(&'a Restored, &'a Snapshot)> {
-    let run = live.journal.found()?.unfinished()?;
-    if live.has_snapshot {
-        pending(desired, live, &run.resolved_intent).zip(run.snapshot.as_ref())
-    } else {
-        None
-    }
+    let (run, begun) = pending_run(desired, live)?;
+    if live.has_snapshot { Some((begun, run.snapshot.as_ref()?)) } else { None }
 }

@@ -25,7 +25,7 @@ use crate::{
         reason::Phase,
     },
     world::{
-        observed::{DryRun, Live, Observed, Pvc, journal::RestoreSource},
+        observed::{Live, Observed, Pvc, journal::RestoreSource},
         roster::{MemberFacts, Roster},
     },
 };
@@ -90,10 +90,8 @@ impl Delivery {
     /// after the members stop. That pod is allowed to exceed a ResourceQuota if stopping the members frees the
     /// resource.
     pub fn block_if_dry_run_rejected(&self, context: PlanContext<'_>) -> Option<Blocked> {
-        let rejection = |key: &ObjectKey| match context.observed.dry_runs.get(key)? {
-            DryRun::Rejected { message, .. } => Some((key.clone(), message.as_str())),
-            _ => None,
-        };
+        let rejection =
+            |key: &ObjectKey| Some((key.clone(), context.observed.dry_runs.get(key)?.rejection()?));
         let staged = self.staged.clone().map(|pod| with_disk(pod, self.bytes));
         let staging_objects = staged.iter().cloned().chain(staged.as_ref().and_then(holder_pvc));
         if let Some((key, message)) = staging_objects.into_iter().find_map(|object| rejection(&object.key)) {

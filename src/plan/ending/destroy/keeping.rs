@@ -6,8 +6,8 @@
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
-    Blocked, Deletions, Desired, Draft, Live, Named, Pvc, holds_cluster_data, is_ca_secret, kept_pvcs,
-    pvc_key,
+    Blocked, Deletions, Desired, Draft, Live, Pvc, holds_cluster_data, is_ca_secret, kept_pvcs,
+    pvc_display_name,
 };
 use crate::plan::Code;
 use crate::value::object::Object;
@@ -124,8 +124,4 @@ fn ca_needed_reason(
             "name the PVCs with `--delete` as well, or leave the CA out of `--delete`",
         )
     })
-}
-
-fn pvc_display_name(desired: &Desired, pvc: &Pvc) -> String {
-    Named::from(&pvc_key(desired, pvc)).to_string()
 }

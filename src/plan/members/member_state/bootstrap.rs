@@ -2,7 +2,8 @@
 
 use crate::{
     plan::{
-        Blocked, Code, Ending, Help, Intent, Restore, model::context::PlanContext, ownership::adopt_cluster,
+        Blocked, Code, Ending, Help, Intent, Restore, data::restore, model::context::PlanContext,
+        ownership::adopt_cluster,
     },
     value::{command::Command, message::message},
     world::observed::{Lookup, Pvc},
@@ -10,7 +11,7 @@ use crate::{
 
 /// Blocks bootstrap if data may already exist. A PVC is only allowed if the bootstrap in progress created it, or if it
 /// holds nothing but data from before a restore.
-pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) -> bool) -> Vec<Blocked> {
+pub fn bootstrap_blockers(context: PlanContext<'_>) -> Vec<Blocked> {
     let PlanContext { desired, observed, roster, .. } = context;
     let names = &desired.names;
     let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
@@ -55,7 +56,9 @@ pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) ->
         None => "delete the PVC if its data is not needed, or choose another stack name".into(),
     };
     let storage_kind = if names.data_in_pods { "pod" } else { "PVC" };
-    let is_expected = |pvc: &Pvc| bootstrap.is_some() && pvc.name == first || is_dormant(pvc);
+    let is_expected = |pvc: &Pvc| {
+        bootstrap.is_some() && pvc.name == first || restore::lacks_active_data(&observed.live, pvc)
+    };
     blocked.extend(pvcs.iter().filter(|pvc| !is_expected(pvc)).map(|pvc| {
         let name = &pvc.name;
         if pvc.is_unbound() {

@@ -61,11 +61,7 @@ pub fn lost_data_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warnin
 /// Blocks the plan for each member that has lost its PVC and is not being replaced or removed.
 pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked> {
     let names = &context.desired.names;
-    let is_leaving = |ordinal: &usize| {
-        state.replace.contains_key(ordinal)
-            || state.lost.contains(ordinal)
-            || (state.quorum && *ordinal >= state.wanted)
-    };
+    let is_leaving = |ordinal: &usize| state.is_leaving(*ordinal) || state.lost.contains(ordinal);
     let listed = || state.members.keys().filter_map(|ordinal| context.roster.at(*ordinal));
     // Skip members whose logs show the data loss, because the check of the crash logs reports them.
     let has_logged_loss = |member: &MemberFacts<'_>| {
@@ -164,8 +160,7 @@ pub fn block_if_restart_loses_data(
 pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
     let should_run = |ordinal: &&usize| {
-        let is_leaving = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
-        !is_leaving && !state.lost.contains(ordinal) && state.replicas > **ordinal
+        !state.is_leaving(**ordinal) && !state.lost.contains(ordinal) && state.replicas > **ordinal
     };
     let all = state.unresponsive.iter().chain(learners.map(|(ordinal, _)| ordinal));
     let lost = all.filter(should_run).filter_map(|ordinal| {

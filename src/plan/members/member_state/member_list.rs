@@ -93,10 +93,8 @@ fn ordinal_gap_blockers(desired: &Desired, roster: &Roster<'_>, state: &State) -
 }
 
 fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
-    let is_blocking = |(ordinal, listed): &(&usize, &Listed)| {
-        let leaves = state.quorum && **ordinal >= state.wanted;
-        **listed == Listed::Unstarted && !state.replace.contains_key(ordinal) && !leaves
-    };
+    let is_blocking =
+        |(ordinal, listed): &(&usize, &Listed)| **listed == Listed::Unstarted && !state.is_leaving(**ordinal);
     let voter = |(ordinal, _): (&usize, &Listed)| {
         let member = desired.names.member(*ordinal);
         let url = desired.names.peer_url(*ordinal);

@@ -78,8 +78,7 @@ pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
 /// removed or replaced are only brought back if there is no quorum.
 pub fn raise_replicas(state: &State) -> Option<Box<dyn Move>> {
     let started = |(ordinal, listed): &(&usize, &Listed)| {
-        let stays = **ordinal < state.wanted && !state.replace.contains_key(ordinal);
-        (stays || !state.quorum) && listed.has_started()
+        (state.stays(**ordinal) || !state.quorum) && listed.has_started()
     };
     let highest = state.members.iter().rev().find(started)?.0;
     // Members that kept their data in their pods have lost it, so new pods would not bring them back.
@@ -124,8 +123,7 @@ impl Move for Recreate {
 
 /// Returns true if a new pod for this ordinal would find the member's data.
 fn has_data(state: &State, ordinal: usize) -> bool {
-    let goes = state.replace.contains_key(&ordinal) || ordinal >= state.wanted;
-    !state.lost.contains(&ordinal) && (state.pvcs.contains_key(&ordinal) || !goes)
+    !state.lost.contains(&ordinal) && (state.pvcs.contains_key(&ordinal) || state.stays(ordinal))
 }
 
 /// Updates the state for a newly created pod. A pod without data cannot start, because the cluster is sealed.

@@ -63,8 +63,7 @@ pub fn for_unresponsive_members(state: &State) -> Option<Box<dyn Move>> {
 /// Returns the members in `among` that are outdated, or whose file systems wait for a restart. Skips members that are
 /// leaving, have lost their data, or keep their data in their pods.
 pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
-    let is_leaving =
-        |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
+    let is_leaving = |ordinal: &usize| state.quorum && state.is_leaving(*ordinal);
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.pvcs.contains_key(ordinal))
     };

@@ -326,6 +326,16 @@ impl State {
         matches!(self.members.get(&ordinal), Some(Listed::Invited | Listed::Learner))
     }
 
+    /// Returns true if the member is within the wanted size, and is not being replaced.
+    pub fn stays(&self, ordinal: usize) -> bool {
+        ordinal < self.wanted && !self.replace.contains_key(&ordinal)
+    }
+
+    /// Returns true if the member is being replaced, or if a scale-down removes it. A scale-down needs a quorum.
+    pub fn is_leaving(&self, ordinal: usize) -> bool {
+        self.replace.contains_key(&ordinal) || self.quorum && ordinal >= self.wanted
+    }
+
     /// Returns true if a member that this plan replaces must be replaced a second time. The second replacement needs
     /// another plan. Its steps must identify the new member and pod, which do not exist yet.
     pub fn needs_another_plan(&self) -> bool {
@@ -428,11 +438,8 @@ impl State {
             (*other != ordinal && *listed == Listed::Voter).then_some(*other)
         };
         let mut candidates: Vec<usize> = self.members.iter().filter_map(votes).collect();
-        let will_stop = |candidate: &usize| {
-            *candidate >= self.wanted
-                || self.replace.contains_key(candidate)
-                || self.rollout.outdated.contains(candidate)
-        };
+        let will_stop =
+            |candidate: &usize| !self.stays(*candidate) || self.rollout.outdated.contains(candidate);
         candidates.sort_by_key(|candidate| (self.sick.contains(candidate), will_stop(candidate), *candidate));
         candidates
     }

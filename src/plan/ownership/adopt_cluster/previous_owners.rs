@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{is_adoption_unstarted, parent_charts, stateful_set_to_adopt};
+use super::{is_adoption_unstarted, parent_charts};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
     plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::context::PlanContext},
@@ -50,9 +50,9 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
-pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Vec<Warning> {
+pub fn warnings(context @ PlanContext { desired, observed, .. }: PlanContext<'_>) -> Vec<Warning> {
     let live = &observed.live;
-    let Some(set) = stateful_set_to_adopt(desired, live, &resolved_intent.adopt) else { return Vec::new() };
+    let Some(set) = context.stateful_set_to_adopt() else { return Vec::new() };
     let is_release_missing = live.previous_helm_release().is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {

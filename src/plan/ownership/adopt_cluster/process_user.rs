@@ -3,7 +3,6 @@
 //! Only the data directory's owner can read it. Kubernetes grants access to a new user through `fsGroup`, but
 //! `hostPath` and NFS volumes ignore that setting, so a member on such a volume would not start again.
 
-use super::stateful_set_to_adopt;
 use crate::{
     desired::Desired,
     plan::{Warning, WarningCode, model::context::PlanContext},
@@ -41,9 +40,9 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 }
 
 /// Warns that the adoption changes the user.
-pub fn warning(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Option<Warning> {
+pub fn warning(context @ PlanContext { desired, observed, .. }: PlanContext<'_>) -> Option<Warning> {
     let live = &observed.live;
-    let set = stateful_set_to_adopt(desired, live, &resolved_intent.adopt)?;
+    let set = context.stateful_set_to_adopt()?;
     let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.pvc_template().is_none() {

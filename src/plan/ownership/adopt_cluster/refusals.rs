@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::{Blocked, Code, Intent, ownership::adopt},
+    plan::{Blocked, Code, Intent, model::facts, ownership::adopt},
     value::{
         access::{Auth, REFUSED},
         certificate::Side,
@@ -185,7 +185,7 @@ fn member_refusals(
         return vec![refusal(why, new_stack_advice())];
     }
     let mut why = Vec::new();
-    let replicas = found.replicas().unwrap_or(1);
+    let replicas = facts::replicas(found);
     let members = usize::from(desired.stack.members);
     if let Some(pvc) = directly_mounted_pvc(found) {
         why.push(refusal(
@@ -333,7 +333,7 @@ fn move_to_pvcs_refusal(
     set: &Object,
 ) -> Option<Refusal> {
     let location = format!("its members keep their data {}", data_location::describe_without_pvc(set));
-    if set.replicas().unwrap_or(1) < 3 {
+    if facts::replicas(set) < 3 {
         return Some(refusal(
             format!(
                 "{location}. With fewer than 3 members, the cluster would lose its quorum while a member \

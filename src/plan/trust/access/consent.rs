@@ -71,6 +71,5 @@ fn check_enabling(plan: &mut Draft, desired: &Desired, live: &Live, current: &Au
 }
 
 fn step_that_makes(plan: &Draft, wanted: &Change) -> Option<usize> {
-    let makes = |action: &Action| matches!(action, Action::ChangeAuth { change, .. } if change == wanted);
-    plan.steps.iter().position(|step| step.actions.iter().any(makes))
+    plan.first_step_with(|action| matches!(action, Action::ChangeAuth { change, .. } if change == wanted))
 }

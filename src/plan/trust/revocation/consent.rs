@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     desired::{Desired, revocation as list},
-    plan::{Action, Cost, Draft, Step, WarningCode, model::safeguards::GivenUp},
+    plan::{Action, Cost, Draft, WarningCode, model::safeguards::GivenUp},
     stack::User,
     value::{
         binding::secret_copy_key_from_annotation,
@@ -48,8 +48,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, is_resumed: bool)
 /// An immutable CA Secret cannot record a revocation, so the step that applies the list counts instead.
 fn step_that_revokes(plan: &Draft, desired: &Desired, certificate: &ClientCertificate) -> Option<usize> {
     let revokes = |action: &Action| matches!(action, Action::RevokeCertificates { certificates } if certificates.contains(certificate));
-    let recording = plan.steps.iter().position(|step: &Step| step.actions.iter().any(revokes));
-    recording.or_else(|| plan.step_that_applies(&desired.names.revocation_list()))
+    plan.first_step_with(revokes).or_else(|| plan.step_that_applies(&desired.names.revocation_list()))
 }
 
 /// Returns the client in the stack file that gets a new certificate in place of this one.
@@ -114,7 +113,7 @@ fn check_dropped_list(plan: &mut Draft, desired: &Desired, live: &Live) {
 
 /// With `[tls.existing]`, only the journal has the serial numbers after a `destroy`, while the CA lives on.
 fn check_forgotten_revocations(plan: &mut Draft, desired: &Desired, end: Ending) {
-    let step = plan.steps.iter().position(|step| step.actions.contains(&Action::DeleteRecords));
+    let step = plan.first_step_with(|action| *action == Action::DeleteRecords);
     if end == Ending::Destroy && desired.stack.tls.existing.client.is_some() && step.is_some() {
         let message = "nothing will be left of the revocation list, so removed clients can connect to a new \
                        cluster that trusts the same CA";

@@ -9,7 +9,10 @@ use super::{
 };
 use crate::{
     desired::{Desired, parse_applied_stack, revocation as list},
-    plan::{Blocked, Code, Command, Draft, Help, Intent, Verb, Warning, WarningCode, trust::access::Subject},
+    plan::{
+        Blocked, Code, Command, Draft, Help, Intent, Verb, Warning, WarningCode,
+        model::facts::certificate_in, trust::access::Subject,
+    },
     value::{
         certificate::Side,
         message::{Message, message},
@@ -166,7 +169,7 @@ pub fn describe_unenforced(desired: &Desired, live: &Live) -> Option<String> {
 /// certificate from another issuer.
 fn describe_clients_without_serials(desired: &Desired, live: &Live) -> Option<Message> {
     let applied = parse_applied_stack(&live.journal.found()?.run.as_ref()?.stack)?;
-    let until = client_ca(desired, live)?.certificate.as_ref()?.as_ref().ok()?.not_after;
+    let until = certificate_in(live, &desired.names.client_ca())?.not_after;
     let known: Vec<ClientCertificate> = known_certificates(desired, live).collect();
     let removed = applied
         .tls

@@ -5,7 +5,6 @@ use std::{cell::RefCell, collections::BTreeSet, fmt, path::Path};
 use crate::{
     cli::{
         arguments::{Applies as Arguments, Global},
-        commands::plan,
         exit::Exit,
         files::{
             directories::{self, Found, Kind},
@@ -15,7 +14,7 @@ use crate::{
         terminal::output::Output,
     },
     engine::stack_file::{StackFile, may_have_wave},
-    output::plan_file::PlanFile,
+    output::plan_file::{PlanFile, StoredPlan},
     review::comment::Followed,
     stack::parse_stored,
 };
@@ -219,7 +218,7 @@ fn stack_from_saved_plan(found: Found, saved: Option<PlanFile>) -> Stack {
     // file on disk.
     let loaded = loaded.or_else(|| StackFile::try_load(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
-        has_work: stored.is_none_or(|stored| plan::has_work(&stored.plan, stored.unfinished.as_ref())),
+        has_work: stored.is_none_or(StoredPlan::has_work),
         ends_stack: stored.is_some_and(|stored| stored.intent.end.is_some()),
         file: saved.as_ref().map(|saved| saved.file.clone()),
     };
