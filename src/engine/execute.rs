@@ -228,6 +228,8 @@ struct Run<'a, W> {
     is_repair: bool,
     /// The pod that `--move-in` started in advance to receive the snapshot. `deliver` consumes this value.
     waiting_pod: Option<deliver::WaitingPod>,
+    /// Whether this run revokes certificates, or follows an unfinished run that may have done so.
+    may_have_unstored_revocations: bool,
     /// Whether this run has tried in vain to store the stack's record.
     has_failed_to_store_record: bool,
     template_change: TemplateChange,
@@ -288,6 +290,7 @@ impl<'a, W: World> Run<'a, W> {
             replaced: BTreeMap::new(),
             is_repair: false,
             waiting_pod: None,
+            may_have_unstored_revocations: false,
             has_failed_to_store_record: false,
             template_change: TemplateChange::default(),
             first_failures: BTreeMap::new(),
@@ -362,7 +365,9 @@ impl<'a, W: World> Run<'a, W> {
             if first_step_after_data_is_destroyed(plan) == Some(index) {
                 self.record_destroy().await?;
             }
-            if plan.step_that_applies(&self.names.revocation_list()) == Some(index) {
+            if self.may_have_unstored_revocations
+                && plan.step_that_applies(&self.names.revocation_list()) == Some(index)
+            {
                 Box::pin(self.store_record(plan)).await?;
             }
             self.execute_step(step, &stops_of_first_step(self.names, &plan.steps[index..])).await?;

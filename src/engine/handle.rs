@@ -2,7 +2,7 @@
 //! clock, and the identity used for locks.
 //!
 //! ```text
-//! Handle::propose       computes the plan, or the remainder of an approved run
+//! Handle::plan_to_apply computes the plan, or the remainder of an approved run
 //! PendingApply::ready   runs the checks that do not need the lock
 //! Handle::apply         locks, replans, compares, executes and unlocks
 //! ```

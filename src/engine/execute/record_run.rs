@@ -14,7 +14,7 @@ use super::{
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR},
     plan::{
-        Etcd, Expects, Placeholder, Plan, action_hashes, fields_set_by_others, helm, removed,
+        Action, Etcd, Expects, Placeholder, Plan, action_hashes, fields_set_by_others, helm, removed,
         rollback::RollbackPlan,
     },
     value::{
@@ -47,6 +47,9 @@ impl<W: World> Run<'_, W> {
     /// the current one. Also deletes the helper pods that an interrupted run has left.
     pub(super) async fn record_run_start(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
+        let revokes = |action: &Action| matches!(action, Action::RevokeCertificates { .. });
+        self.may_have_unstored_revocations =
+            self.journal.unfinished().is_some() || plan.first_step_with(revokes).is_some();
         self.is_repair = !plan.resolved_intent.repairs.is_empty();
         // The guard never migrates the journal, because that locks out the copies of the tool that users still run.
         self.journal.needs_migration &= self.is_repair;
@@ -65,7 +68,7 @@ impl<W: World> Run<'_, W> {
         // If the journal was deleted, use the cluster ID that the planner found elsewhere. An adoption records the ID
         // later, after it has saved a snapshot.
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
-        let adopts = actions.any(|action| matches!(action, crate::plan::Action::AdoptCluster { .. }));
+        let adopts = actions.any(|action| matches!(action, Action::AdoptCluster { .. }));
         if !adopts {
             self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded);
         }

@@ -1,7 +1,7 @@
 //! Keeps the journal's part of the stack's record current, and stores the record beside the backups.
 //!
 //! A run stores the record at its end. But it may be killed before its end, and the namespace lost after that. So it also
-//! stores the record before it writes the revocation list, and after it has deleted a user or role.
+//! stores the record before it puts new revocations on the list, and after it has deleted a user or role.
 
 use serde_json::json;
 
