@@ -182,8 +182,8 @@ fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
 
 impl Pods {
     async fn can_read_directly(&self, backup: &Backup) -> bool {
-        let lacks_key =
-            self.decrypts && !backup.encrypt_to.is_empty() && std::env::var_os(VARIABLE).is_none();
+        let has_key = std::env::var(VARIABLE).is_ok_and(|keys| !keys.is_empty());
+        let lacks_key = self.decrypts && !backup.encrypt_to.is_empty() && !has_key;
         !lacks_key && bucket::has_credentials(backup.bucket.cloud) && is_readable_from_here(backup).await
     }
 
