@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::{
     github::{BOT, GitHub, HEAD},
     server::{Fault, Server},
-    world::{broken, digest, dir_with_plans, github, nothing, ran, saved, text},
+    world::{broken, digest, dir_with_plans, github, nothing, ran, resuming, saved, text},
 };
 
 const LIST: &str = "GET /repos/acme/etcd/issues/7/comments";
@@ -152,6 +152,14 @@ fn plan_without_changes_only_updates_an_existing_comment_by_default() {
 
     let server = Server::start(GitHub::default());
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans", "--when", "always"])).0, 0);
+    assert_eq!(shown(&server).len(), 1);
+}
+
+#[test]
+fn plan_that_only_finishes_an_interrupted_run_gets_a_comment_to_approve() {
+    let server = Server::start(GitHub::default());
+    let here = dir_with_plans(&[resuming("orders.toml", 200)]);
+    assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!(shown(&server).len(), 1);
 }
 

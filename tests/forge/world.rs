@@ -44,6 +44,19 @@ pub fn nothing(file: &str, made_at: i64) -> PlanFile {
     of(file, made_at, content(&unchanged()))
 }
 
+/// One without changes, which only has to record an interrupted run as finished.
+pub fn resuming(file: &str, made_at: i64) -> PlanFile {
+    let run = json!({
+        "who": "ci", "started_at": "2026-01-01T00:00:00Z", "digest": digest(), "steps": { "all": 1, "done": 1 },
+        "asked_for": [], "holds_lock": false,
+    });
+    let mut saved = nothing(file, made_at);
+    if let Content::Plan(stored) = &mut saved.content {
+        stored.unfinished = serde_json::from_value(run).expect("a run");
+    }
+    saved
+}
+
 /// None: the file is broken.
 pub fn broken(file: &str, made_at: i64) -> PlanFile {
     of(file, made_at, Content::NoPlan(vec![json!({ "severity": "error", "summary": "unknown key `nam`" })]))

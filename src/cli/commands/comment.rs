@@ -15,7 +15,7 @@ use crate::{
     },
     clients::input,
     output::{
-        plan_file::{PlanFile, has_work},
+        plan_file::{PlanFile, StoredPlan},
         render::Limit,
     },
     review::{
@@ -195,7 +195,7 @@ impl Task<'_> {
         let Body { text, .. } = self.render_comment_body(parts, name, limit);
         let marker = Marker::read(&text)?;
         let is_worth_posting = parts.iter().any(|part| match part.state {
-            State::Planned => part.saved.stored_plan().is_none_or(|stored| has_work(&stored.plan, None)),
+            State::Planned => part.saved.stored_plan().is_none_or(StoredPlan::has_work),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
         });
