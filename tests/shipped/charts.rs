@@ -149,6 +149,58 @@ fn unused_file_name_of_a_certificate_is_listed_with_the_true_reason() {
 }
 
 #[test]
+fn value_that_the_chart_ignores_or_overrides_is_listed_and_not_carried_over() {
+    let pool = json!({ "matchExpressions": [{ "key": "pool", "operator": "Exists" }] });
+    let affinity = json!({ "nodeAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": { "nodeSelectorTerms": [pool] } } });
+    for (values, listed, absent) in [
+        (
+            json!({ "auth": { "peer": { "useAutoTLS": true } } }),
+            "auth.peer.useAutoTLS",
+            "--listen-peer-urls=https",
+        ),
+        (json!({ "service": { "enabled": false, "type": "LoadBalancer" } }), "service.type", "LoadBalancer"),
+        (
+            json!({ "metrics": { "podMonitor": { "enabled": true } } }),
+            "metrics.podMonitor.enabled",
+            "pod_monitor",
+        ),
+        (
+            json!({ "podAntiAffinityPreset": "hard", "affinity": affinity }),
+            "podAntiAffinityPreset",
+            "nodes =",
+        ),
+        (
+            json!({ "resourcesPreset": "large", "resources": { "requests": { "cpu": 1 } } }),
+            "resourcesPreset",
+            "large",
+        ),
+        (
+            json!({ "networkPolicy": { "enabled": false, "allowExternal": false } }),
+            "networkPolicy.allowExternal",
+            "policy = true",
+        ),
+        (
+            json!({ "preUpgradeJob": { "podSecurityContext": { "enabled": false } } }),
+            "preUpgradeJob.podSecurityContext.enabled",
+            "platform_ids",
+        ),
+    ] {
+        let text = stack_file("bitnami/etcd", &values);
+        assert!(
+            text.contains(&format!("{listed}: ")) && !made_of(&text).contains(absent),
+            "{values}: {text}"
+        );
+    }
+}
+
+#[test]
+fn chart_conversion_keeps_a_pod_out_of_scraping() {
+    let metrics = json!({ "enabled": true, "podAnnotations": { "prometheus.io/scrape": "false" } });
+    let all = made_of(&stack_file("bitnami/etcd", &json!({ "metrics": metrics })));
+    assert!(all.contains(r#""prometheus.io/scrape":"false""#), "{all}");
+}
+
+#[test]
 fn chart_conversion_keeps_different_file_names_for_client_and_peer_certificates() {
     let side = |secret: &str, certificate: &str| {
         json!({

@@ -64,7 +64,7 @@ pub const TABLES: [Table; 5] = [
                 ("auth.peer.enableAuthentication", "--peer-client-cert-auth=true"),
             ],
         ],
-        anyway: &["auth.peer.secureTransport", "auth.peer.useAutoTLS", "auth.peer.enableAuthentication"],
+        anyway: &["auth.peer.useAutoTLS", "auth.peer.enableAuthentication"],
     },
     Table {
         chart: "kubernetes-etcd-cluster",

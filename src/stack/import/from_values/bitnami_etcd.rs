@@ -4,9 +4,9 @@ mod carry;
 
 use carry::{
     choose_memory_limit, convert_annotations, convert_client_auth, convert_domain, convert_metrics_port,
-    convert_network_policy, convert_placement, convert_pull_secrets, convert_service_account,
-    convert_snapshots, convert_storage, convert_user_and_group, defragment, options, point_out_old_names,
-    version,
+    convert_network_policy, convert_placement, convert_pull_secrets, convert_service,
+    convert_service_account, convert_snapshots, convert_storage, convert_user_and_group, defragment, options,
+    point_out_old_names, version,
 };
 
 use super::{
@@ -36,10 +36,6 @@ pub const CHART: Chart = Chart {
         ("resources.limits", "resources.limits", convert_limits),
         ("service.ports.client", "ports.client", unchanged),
         ("containerPorts.peer", "ports.peer", unchanged),
-        ("service.type", "service.type", unchanged),
-        ("service.nodePorts.client", "service.node_port", unchanged),
-        ("service.loadBalancerClass", "service.load_balancer_class", unchanged),
-        ("service.loadBalancerSourceRanges", "service.source_ranges", unchanged),
         ("nodeSelector", "placement.node_selector", unchanged),
         ("tolerations", "placement.tolerations", unchanged),
         ("priorityClassName", "placement.priority_class", unchanged),
@@ -51,12 +47,8 @@ pub const CHART: Chart = Chart {
         ("livenessProbe.enabled", "probes.liveness", unchanged),
         ("maxProcs", "etcd.extra_env.GOMAXPROCS", unchanged),
         ("pdb.create", "disruption.budget", budget),
-        ("metrics.podMonitor.enabled", "monitoring.pod_monitor", unchanged),
-        ("metrics.podMonitor.additionalLabels", "monitoring.labels", unchanged),
-        ("metrics.prometheusRule.enabled", "monitoring.rules", unchanged),
-        ("metrics.prometheusRule.additionalLabels", "monitoring.labels", unchanged),
     ],
-    converters: &[point_out_old_names, version, convert_domain, convert_pull_secrets, choose_memory_limit, convert_storage, convert_client_auth, convert_peer_tls, convert_placement, convert_user_and_group, convert_service_account, options, convert_metrics_port, convert_annotations, convert_network_policy, defragment, convert_snapshots],
+    converters: &[point_out_old_names, convert_service, version, convert_domain, convert_pull_secrets, choose_memory_limit, convert_storage, convert_client_auth, convert_peer_tls, convert_placement, convert_user_and_group, convert_service_account, options, convert_metrics_port, convert_annotations, convert_network_policy, defragment, convert_snapshots],
     unsupported: &[
         (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients authenticate with a certificate instead of a password"),
         (&["auth.token"], "clients authenticate with a certificate instead of a token"),
@@ -174,7 +166,8 @@ pub const CHART: Chart = Chart {
         logLevel: info
         extraEnvVars: []
         containerPorts: { client: 2379, peer: 2380, metrics: 9090 }
-        containerSecurityContext:
+        podSecurityContext: &pod { enabled: true, fsGroup: 1001, fsGroupChangePolicy: Always }
+        containerSecurityContext: &container
           enabled: true
           runAsUser: 1001
           runAsGroup: 1001
@@ -182,8 +175,17 @@ pub const CHART: Chart = Chart {
           readOnlyRootFilesystem: true
           capabilities: { drop: [ALL] }
           seccompProfile: { type: RuntimeDefault }
-        disasterRecovery: { enabled: false, cronjob: { schedule: '*/30 * * * *', snapshotHistoryLimit: 1 } }
-        defrag: { enabled: false, cronjob: { schedule: 0 0 * * * } }
+        preUpgradeJob: { enabled: true, podSecurityContext: *pod, containerSecurityContext: *container }
+        disasterRecovery:
+          enabled: false
+          cronjob:
+            schedule: '*/30 * * * *'
+            snapshotHistoryLimit: 1
+            podSecurityContext: *pod
+            containerSecurityContext: *container
+        defrag:
+          enabled: false
+          cronjob: { schedule: 0 0 * * *, podSecurityContext: *pod, containerSecurityContext: *container }
         global:
           compatibility: { openshift: { adaptSecurityContext: auto } }
           defaultStorageClass: ''
@@ -216,8 +218,6 @@ pub const CHART: Chart = Chart {
         networkPolicy: { enabled: true, allowExternal: true, allowExternalEgress: true }
         pdb: { create: true, minAvailable: 51% }
         podManagementPolicy: Parallel
-        podSecurityContext: { enabled: true, fsGroup: 1001, fsGroupChangePolicy: Always }
-        preUpgradeJob: { enabled: true }
         resourcesPreset: micro
         service:
           enabled: true

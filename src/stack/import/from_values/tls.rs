@@ -66,9 +66,15 @@ pub fn convert_peer_tls(values: &mut Transfer) {
     let is_secure = values.take_bool("auth.peer.secureTransport");
     let is_automatic = values.take_bool("auth.peer.useAutoTLS");
     let requires_certificate = values.take_bool("auth.peer.enableAuthentication");
-    if !is_secure && !is_automatic && !requires_certificate {
+    if !is_secure {
         let from = "auth.peer.secureTransport";
         values.set("tls.peer.mode", "off", from, "remove this line to enable TLS between members");
+        if is_automatic {
+            report_no_effect(values, "auth.peer.useAutoTLS", from);
+        }
+        if requires_certificate {
+            report_no_effect(values, "auth.peer.enableAuthentication", from);
+        }
     }
     convert_existing_certificates(values, "peer", Certificates::of(is_secure, is_automatic));
 }

@@ -87,6 +87,17 @@ pub fn convert_pull_secrets(values: &mut Transfer) {
     }
 }
 
+/// Carries over how the client Service is exposed, unless the chart created no such Service.
+pub fn convert_service(values: &mut Transfer) {
+    if values.take_non_default("service.enabled").is_some() {
+        return values.report_not_carried_over("service.enabled", "a stack always has a client Service");
+    }
+    values.carry_over("service.type", "service.type", unchanged);
+    values.carry_over("service.nodePorts.client", "service.node_port", unchanged);
+    values.carry_over("service.loadBalancerClass", "service.load_balancer_class", unchanged);
+    values.carry_over("service.loadBalancerSourceRanges", "service.source_ranges", unchanged);
+}
+
 /// Carries over the schedule of `defrag`.
 pub fn defragment(values: &mut Transfer) {
     let schedule = "defrag.cronjob.schedule";
@@ -101,6 +112,9 @@ pub fn defragment(values: &mut Transfer) {
 /// instead. If no preset applies, the members' memory stays unlimited.
 pub fn choose_memory_limit(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
+    if has_amounts && values.take_non_default("resourcesPreset").is_some_and(|preset| preset != "none") {
+        values.report_not_carried_over("resourcesPreset", "has no effect beside `resources`");
+    }
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
         Some(_) if values.is_defaulted("resourcesPreset") => {}
         Some(_) => values.report_not_carried_over(
@@ -239,8 +253,10 @@ pub fn convert_placement(values: &mut Transfer) {
     let is_cleared = values.is_cleared(path);
     let preset = values.take_non_default(path).map(|preset| text(&preset));
     convert_affinity(values);
+    let has_affinity = values.draft.get("placement", "affinity").is_some();
     match preset.as_deref() {
-        _ if values.draft.get("placement", "affinity").is_some() => {}
+        Some(_) if has_affinity => values.report_not_carried_over(path, "has no effect beside `affinity`"),
+        None if has_affinity => {}
         None if is_cleared => values.set("placement.nodes", "off", path, ""),
         None => values.set("placement.nodes", "preferred", path, "`soft` is the chart's default"),
         Some("hard") => values.set("placement.nodes", "required", path, ""),
@@ -278,16 +294,25 @@ pub fn convert_metrics_port(values: &mut Transfer) {
     }
 }
 
+/// Carries over the PodMonitor and the alert rules.
+fn convert_monitors(values: &mut Transfer) {
+    for (table, key) in [("podMonitor", "monitoring.pod_monitor"), ("prometheusRule", "monitoring.rules")] {
+        values.carry_over(&format!("metrics.{table}.enabled"), key, unchanged);
+        values.carry_over(&format!("metrics.{table}.additionalLabels"), "monitoring.labels", unchanged);
+    }
+}
+
 /// Carries over pod and Service annotations. With `metrics.enabled`, also adds the `prometheus.io` scrape
-/// annotations, as the chart does.
+/// annotations and the monitors, as the chart does.
 pub fn convert_annotations(values: &mut Transfer) {
     let port = values.draft.get("ports", "metrics").map_or("2381", |row| &row.value).to_owned();
     let mut pod_annotations = values.take_table("podAnnotations", "pod.annotations");
     let service_annotations = values.take_table("service.annotations", "service.annotations");
     let mut from = if pod_annotations.is_empty() { Vec::new() } else { vec!["podAnnotations"] };
     if values.take_bool("metrics.enabled") {
-        pod_annotations.extend(values.take_table("metrics.podAnnotations", "pod.annotations"));
+        convert_monitors(values);
         pod_annotations.insert("prometheus.io/scrape".to_owned(), "true".into());
+        pod_annotations.extend(values.take_table("metrics.podAnnotations", "pod.annotations"));
         pod_annotations.insert("prometheus.io/port".to_owned(), port.as_str().into());
         from.push("metrics.enabled");
     }
@@ -325,14 +350,12 @@ fn stale_scrape_port_note(values: &Transfer, annotations: &Map<String, Value>, p
 
 /// Carries over `networkPolicy`.
 pub fn convert_network_policy(values: &mut Transfer) {
-    let [is_enabled, is_open] =
-        ["enabled", "allowExternal"].map(|name| values.take_bool(&format!("networkPolicy.{name}")));
-    if !is_enabled {
+    if !values.take_bool("networkPolicy.enabled") {
         return;
     }
     values.set("network.policy", true, "networkPolicy.enabled", "");
     let selectors = ["networkPolicy.ingressNSMatchLabels", "networkPolicy.ingressNSPodMatchLabels"];
-    if is_open {
+    if values.take_bool("networkPolicy.allowExternal") {
         return values.switch_off_because(&selectors, "`networkPolicy.allowExternal` is true");
     }
     let label = format!("{}-client", values.name());
