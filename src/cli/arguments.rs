@@ -368,8 +368,8 @@ pub enum Command {
     Record(Record),
     /// Show past applies and repairs
     ///
-    /// Lists the runs in the stack's journal, newest first: when, by which Kubernetes user, from
-    /// which Git commit, the names of what changed, and how the run ended. Changes nothing.
+    /// Lists the runs in the stack's journal, newest first: when, by which Kubernetes user, the
+    /// Git commit if it is known, the names of what changed, and how the run ended. Changes nothing.
     #[command(after_help = examples::HISTORY)]
     History(History),
     /// Free the lock of a run that is stuck
