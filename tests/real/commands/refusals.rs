@@ -116,12 +116,7 @@ fn image_pull_failure_stops_apply_with_the_kubelet_message() {
     let rest = "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n";
     let place = Place::new("image", rest);
     let stopped = place.tool("apply", &["--auto-approve", "--step-timeout", "25s"]).expect(5);
-    says(&stopped, &["image-0", "localhost/no-such-etcd"]);
-    assert!(
-        ["ImagePullBackOff", "ErrImagePull"].iter().any(|word| stopped.stderr.contains(word)),
-        "{}",
-        stopped.stderr
-    );
+    says(&stopped, &["image-0", "localhost/no-such-etcd", "cannot be pulled"]);
     // The pod that waits for it takes up the corrected one.
     place.write("[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
