@@ -149,7 +149,9 @@ impl Obstacle {
                 "revert the last change to the pod that cannot connect, or check whether DNS, \
                  NetworkPolicies or a proxy block its outgoing connections"
             }
-            Obstacle::PeerFailure(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
+            Obstacle::PeerFailure(_) => {
+                "check routes, firewalls, NetworkPolicies, DNS and the MTU between their pods"
+            }
             Obstacle::Refused(_) => "fix the webhook, policy or quota that rejects the pod",
             Obstacle::Held(_) => {
                 "if a controller removes this finalizer automatically, list it in `ownership.finalizers`; \
