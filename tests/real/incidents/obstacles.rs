@@ -114,7 +114,10 @@ fn leader_is_not_replaced_just_after_its_followers_are_partitioned(place: &Place
     says(&stopped, &[&format!("the other members may lose quorum without {leader}")]);
     assert_eq!((place.pods(), place.leader()), (pods, leader));
     fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
-    person.follows(&["Next: etcdctl-stack apply", "--allow-data-loss"]);
+    // If the cut showed before the plan was made, the plan was blocked and there is no run to finish.
+    if stopped.code == 5 {
+        person.follows(&["Next: etcdctl-stack apply", "--allow-data-loss"]);
+    }
     assert_eq!(person.ends("a cut just before a replacement", 3), 0);
 }
 
