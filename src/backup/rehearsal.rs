@@ -109,8 +109,7 @@ pub async fn open_record(
             why = Message::join(records.unread, "; ")
         ));
     }
-    let newest = records.newest();
-    let access = newest.map(|found| &found.record.access);
+    let access = records.newest().map(|found| &found.record.access);
     let mut opened = OpenedRecord {
         recorded_at: access.map(|access| access.changed_at),
         revoked_certificates: access.map_or(0, |access| access.revoked.len()),
@@ -120,6 +119,7 @@ pub async fn open_record(
     if !stack.stores_cas() {
         return Ok(opened);
     }
+    let newest = records.newest_with_cas();
     let stored = newest.and_then(|found| found.cas_file.as_ref().zip(found.record.access.cas.as_ref()));
     let (file, named) = stored.ok_or("`backup.include_cas` is set, but the backups have no CAs")?;
     let cas = record::read_cas(file, stack, &keys).await?;

@@ -63,7 +63,7 @@ fn stored_ca<'a>(desired: &Desired, live: &'a Live, side: Side) -> Option<(&'a s
     if !is_missing_or_empty(key, live) || !is_lost(desired, live) {
         return None;
     }
-    let newest = live.records.as_ref()?.newest()?;
+    let newest = live.records.as_ref()?.newest_with_cas()?;
     Some((newest.cas_file.as_deref()?, newest.record.access.cas.as_ref()?.keys.get(&side)?))
 }
 
@@ -209,8 +209,7 @@ fn describe_replaced_ca(desired: &Desired, live: &Live, records: &Records) -> Op
 
 /// Says so if the record names CAs that are not in the store, so that the plan creates new ones.
 fn describe_missing_cas(desired: &Desired, live: &Live, records: &Records) -> Option<Message> {
-    let newest = records.newest()?;
-    let is_missing = newest.record.access.cas.is_some() && newest.cas_file.is_none();
+    let is_missing = records.newest_with_cas()?.cas_file.is_none();
     (is_missing && desired.stack.stores_cas() && is_missing_or_empty(&desired.names.client_ca(), live)).then(|| {
         "the file with the stack's CAs is missing from the backups, so every client will need a new certificate".into()
     })

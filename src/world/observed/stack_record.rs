@@ -65,7 +65,26 @@ impl Records {
     ///
     /// An empty cluster that took the place of the lost one has a newer record, but knows nothing about the snapshot.
     pub fn newest(&self) -> Option<&FoundRecord> {
-        self.found.iter().max_by_key(|FoundRecord { record: StackRecord { access, .. }, .. }| {
+        self.newest_where(|_| true)
+    }
+
+    /// Returns the record whose CAs a recovery restores: the newest that names any, unless the stack has since moved to
+    /// another client CA.
+    ///
+    /// That need not be the newest record of all. A recovered stack's journal only names the CAs once a run has stored
+    /// them again, and a backup may store the journal's record before that.
+    pub fn newest_with_cas(&self) -> Option<&FoundRecord> {
+        let current = self.newest_where(|access| access.cas.is_some() || !access.client_cas.is_empty())?;
+        if current.record.access.cas.is_some() {
+            return Some(current);
+        }
+        let trusted = &current.record.access.client_cas;
+        self.newest_where(|access| access.cas.is_some() && !access.client_cas.is_disjoint(trusted))
+    }
+
+    fn newest_where(&self, is_wanted: impl Fn(&Access) -> bool) -> Option<&FoundRecord> {
+        self.found.iter().filter(|found| is_wanted(&found.record.access)).max_by_key(|found| {
+            let access = &found.record.access;
             (self.snapshot_cluster.is_some_and(|id| access.clusters.contains(&id)), access.changed_at)
         })
     }

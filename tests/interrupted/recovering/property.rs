@@ -116,6 +116,23 @@ fn certificate_that_killed_runs_have_revoked_stays_revoked_after_a_recovery() ->
     Ok(())
 }
 
+/// The recovery is killed before it has stored a record, and a backup then stores one that names no CAs.
+#[test]
+fn backup_during_an_unfinished_recovery_does_not_hide_the_stored_cas() -> Result<(), String> {
+    let mut history = History::with(Dice::with(0), Cas::Stored);
+    history.list_clients([("api", "client-api".to_owned())].into());
+    history.apply()?;
+    history.back_up();
+    history.lose_namespace();
+    history.apply_until_after("apply StatefulSet/ns/orders")?;
+    history.back_up();
+    assert_eq!(history.world.read().backups.records.last().unwrap().access.cas, None);
+    history.lose_namespace();
+    history.apply()?;
+    assert!(history.accepts(&history.held[0].facts), "{:?}", history.events);
+    Ok(())
+}
+
 impl History {
     fn new(seed: usize) -> Self {
         let mut dice = Dice::with(seed);

@@ -160,6 +160,21 @@ fn record_of_an_empty_replacement_does_not_hide_that_of_the_snapshots_cluster() 
 }
 
 #[test]
+fn later_record_without_cas_hides_the_stored_ones_only_if_it_trusts_another_ca() {
+    for (trusted, is_restored) in [(None, true), (Some(CA_KEY), true), (Some("key of a new CA"), false)] {
+        let client_cas = trusted.into_iter().map(str::to_owned).collect();
+        let access = Access { changed_at: NOW, client_cas, ..Access::default() };
+        let mut records = records();
+        records
+            .found
+            .push(FoundRecord { record: StackRecord { access, certificates: Vec::new() }, cas_file: None });
+        let plan = wanting(lost(records), &include_cas()).unchecked_plan();
+        let restores_cas = titles(&plan).iter().any(|title| title.starts_with("restore 2 CAs"));
+        assert_eq!(restores_cas, is_restored, "{trusted:?}");
+    }
+}
+
+#[test]
 fn new_stack_takes_over_the_revocations_in_the_secret_of_its_imported_ca() {
     let mut source = World::bootstrapped().live.secrets[&secret("orders-client-ca")].clone();
     source.clients = Some(Ok(ClientRecord { certificates: certificates() }));
