@@ -164,7 +164,7 @@ fn advise_reverting(now: &Planned, details: &mut Vec<Message>, outage: &mut Opti
     details.push(failed.describe().into());
     details.push(message!("help: {fix}", fix = failed.describe_fix()));
     if let Some(recovery_hint @ None) = outage
-        && failed.has_errors()
+        && failed.has_errors
     {
         *recovery_hint = Some(RecoveryHint::Revert);
     }

@@ -45,6 +45,8 @@ pub(crate) struct FailedStart<'a> {
     trial: Trial,
     /// The members' ordinals and pods.
     pods: Vec<(usize, &'a Pod)>,
+    /// Whether any of the members is known to be unable to start. The others may only be slow.
+    pub has_errors: bool,
 }
 
 impl<'a> FailedStart<'a> {
@@ -53,28 +55,29 @@ impl<'a> FailedStart<'a> {
     pub fn find(desired: &'a Desired, live: &'a Live, roster: &Roster<'a>) -> Option<Self> {
         let trial = read_record(live).trial?;
         let run = live.journal.found()?.run.as_ref()?;
-        let has_failed_since_change = |pod: &Pod| match run.finished_at {
-            None => is_failing(pod, live) || !pod.was_ready(),
+        let has_failed_since_change = |member: &MemberFacts<'_>, pod: &Pod| match run.finished_at {
+            None => is_failing(member) || !pod.was_ready(),
             // A retry with nothing left to restart finishes the run, even though the last member is still down.
             Some(finished) => !pod.was_ready() && pod.created.is_some_and(|created| created <= finished),
         };
-        let is_affected = |pod: &&Pod| {
-            !pod.ready && !pod.terminating && has_new_template(&trial, pod) && has_failed_since_change(pod)
+        let is_affected = |member: &&MemberFacts<'_>| {
+            member.pod.is_some_and(|pod| {
+                !pod.ready
+                    && !pod.terminating
+                    && has_new_template(&trial, pod)
+                    && has_failed_since_change(member, pod)
+            })
         };
         let down = roster.members().filter(|member| is_down_with_sound_volume(member));
         let down = down.filter(|member| !trial.already_down.contains(&member.ordinal));
-        let pods =
-            Vec::from_iter(down.filter_map(|member| Some((member.ordinal, member.pod.filter(is_affected)?))));
-        (!pods.is_empty()).then_some(FailedStart { desired, live, trial, pods })
+        let affected = Vec::from_iter(down.filter(is_affected));
+        let has_errors = affected.iter().any(|member| is_failing(member));
+        let pods = Vec::from_iter(affected.iter().filter_map(|member| Some((member.ordinal, member.pod?))));
+        (!pods.is_empty()).then_some(FailedStart { desired, live, trial, pods, has_errors })
     }
 
     fn includes(&self, ordinal: usize) -> bool {
         self.pods.iter().any(|(down, _)| *down == ordinal)
-    }
-
-    /// Whether any of the members is known to be unable to start. The others may only be slow.
-    pub fn has_errors(&self) -> bool {
-        self.pods.iter().any(|(_, pod)| is_failing(pod, self.live))
     }
 
     /// Whether the plan gives one of the members a new pod, which means that the stack file has changed again.
@@ -119,7 +122,7 @@ impl<'a> FailedStart<'a> {
     pub fn describe_fix(&self) -> Message {
         let keep = settings_to_keep(&self.trial, self.live);
         let fix = describe_fix(self.desired, self.live, self.trial.helm.as_ref(), keep.as_deref());
-        if self.has_errors() {
+        if self.has_errors {
             fix
         } else {
             message!(
@@ -153,9 +156,12 @@ pub(super) fn settings_to_keep(trial: &Trial, live: &Live) -> Option<String> {
 /// Returns the members that are down with a fault which no recorded change to the pod template has caused.
 pub(super) fn down_for_other_reasons(desired: &Desired, live: &Live, roster: &Roster<'_>) -> BTreeSet<usize> {
     let failed = FailedStart::find(desired, live, roster);
-    let has_fault = |pod: &Pod| !pod.ready && !pod.terminating && (is_failing(pod, live) || pod.was_ready());
-    let down =
-        roster.members().filter(|member| member.pod.is_some_and(has_fault)).map(|member| member.ordinal);
+    let has_fault = |member: &&MemberFacts<'_>| {
+        member
+            .pod
+            .is_some_and(|pod| !pod.ready && !pod.terminating && (is_failing(member) || pod.was_ready()))
+    };
+    let down = roster.members().filter(has_fault).map(|member| member.ordinal);
     down.filter(|ordinal| !failed.as_ref().is_some_and(|failed| failed.includes(*ordinal))).collect()
 }
 
@@ -203,10 +209,10 @@ fn has_new_template(trial: &Trial, pod: &Pod) -> bool {
     })
 }
 
-/// Whether the pod cannot start. A pod in a crash loop also counts during the moments in which it runs.
-fn is_failing(pod: &Pod, live: &Live) -> bool {
-    let events = live.evidence.get(&pod.name).map_or(&[][..], |evidence| &evidence.events);
-    StartFailure::of(pod, events).is_some() || pod.restarts >= 2
+/// Whether the member's pod cannot start. A pod in a crash loop also counts during the moments in which it runs.
+fn is_failing(member: &MemberFacts<'_>) -> bool {
+    let events = member.evidence().map_or(&[][..], |evidence| &evidence.events);
+    member.pod.is_some_and(|pod| StartFailure::of(pod, events).is_some() || pod.restarts >= 2)
 }
 
 fn is_down_with_sound_volume(member: &MemberFacts<'_>) -> bool {
@@ -219,7 +225,7 @@ fn is_down_with_sound_volume(member: &MemberFacts<'_>) -> bool {
 /// Warns if an applicable plan leaves members down that cannot start with a run's pod template.
 pub(super) fn add_warning(plan: &mut Draft, desired: &Desired, live: &Live, roster: &Roster<'_>) {
     if let Some(failed) = FailedStart::find(desired, live, roster)
-        && failed.has_errors()
+        && failed.has_errors
         && !failed.is_addressed_by(plan)
         && !failed.is_file_reverted()
         && plan.is_applicable()
@@ -251,7 +257,7 @@ pub(super) fn restarting_member<'a>(
             let is_new = |at: Timestamp| at.as_second() >= run.changing_since().as_second() && is_recent(at);
             pod.created.is_some_and(is_new)
                 && pod.problem.is_none()
-                && !is_failing(pod, live)
+                && !is_failing(member)
                 && pod.restarts == 0
                 && !pod.was_ready()
         }

@@ -2,8 +2,9 @@
 
 use etcdctl_stack::{
     plan::is_promised_rollback,
+    value::reason::Phase,
     world::observed::{
-        Fetched, ResolvedIntent, Revision,
+        Event, Fetched, ResolvedIntent, Revision,
         audit::{Audit, ChangedNames},
         journal::RunRecord,
     },
@@ -30,6 +31,26 @@ fn retry_is_told_to_wait_for_the_member_that_the_killed_run_has_restarted() {
     pod.revision = Some("orders-7d".into());
     let help = world.plan().blocked[0].help_message().text();
     assert!(help.contains("wait until the pod of orders-2 is Ready"), "{help}");
+}
+
+#[test]
+fn event_about_a_secret_that_exists_by_now_does_not_count_as_a_failed_start() {
+    for (secret, is_told_to_wait) in [("orders-peer-tls", true), ("missing", false)] {
+        let mut world = World::applied(EDIT);
+        world.keeps_template("orders-7d");
+        world.journal().run = Some(run(ResolvedIntent::default(), None));
+        world.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
+        let pod = &mut world.pods()[2];
+        pod.ready = false;
+        pod.phase = Phase::Pending;
+        pod.created = Some(NOW);
+        pod.revision = Some("orders-7d".into());
+        let message = format!("secret \"{secret}\" not found");
+        let event = Event { pvc: None, reason: "FailedMount".into(), message, at: Some(NOW) };
+        world.live.evidence.entry("orders-2".into()).or_default().events = vec![event];
+        let help = world.plan().blocked[0].help_message().text();
+        assert_eq!(help.contains("wait until the pod of orders-2 is Ready"), is_told_to_wait, "{help}");
+    }
 }
 
 /// Someone added a hook on 2026-11-17. An edit has since reached orders-2, and the stack file is reverted.
