@@ -57,7 +57,7 @@ fn soak_plan_expands_a_full_volume_and_the_guard_deletes_no_pvc_when_disks_are_f
     place.write(&file(&person.is_told_to_set("storage.size")));
     plan_expands_the_volume_during_four_crashes(&place, "orders-2");
     place.write(&file("1Gi"));
-    person.sees(&["the guard is blocked: orders-2 does not run", "no proof that its data is lost"]);
+    person.sees(&["the guard is blocked: orders-2 is not running", "no proof that its data is lost"]);
 
     for member in ["orders-0", "orders-1"] {
         fault(&["kill", &place.namespace, member, "STOP"]);

@@ -92,11 +92,9 @@ pub fn unhealthy_without_proof<'a>(
     context.roster.members().filter(move |member| repair_and_proof(context, member).is_none()).filter_map(
         move |member| {
             let live = &context.observed.live;
-            let what = match (member.listed, member.pod_problem()) {
+            let what = match (member.listed, member.condition()) {
                 (None, _) => member.record.map(|_| "is not in etcd's member list".to_owned())?,
-                (_, Some(problem)) if member.response().is_none() => {
-                    format!("does not run ({})", problem.describe())
-                }
+                (_, Some(condition)) if member.pod_problem().is_some() => condition.to_string(),
                 _ => match unreached(context, member) {
                     Some(Unreached { address, error, .. }) => {
                         format!("does not answer the guard at {address}: {error}")
