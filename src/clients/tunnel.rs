@@ -120,11 +120,13 @@ pub(crate) fn client_with_early_dial(
     operator: &Operator,
     early: Option<etcd::Dial>,
 ) -> Result<etcd::Client, etcd::Error> {
-    let endpoint_of = |member: usize| {
-        (names.client_host(member), dial_member(reader, names, member, pod, client_port(names, pod)))
+    let port = client_port(names, pod);
+    let endpoint_of =
+        |member: usize| (names.client_host(member), dial_member(reader, names, member, pod, port));
+    let (host, dial) = match early {
+        Some(dial) if port == names.ports.client => (names.client_host(ordinal), dial),
+        _ => endpoint_of(ordinal),
     };
-    let (host, dial) = endpoint_of(ordinal);
-    let dial = early.filter(|_| client_port(names, pod) == names.ports.client).unwrap_or(dial);
     match &operator.credentials {
         _ if pod.plain.contains(&Side::Client) => {
             let others = (0..ORDINALS).filter(|member| *member != ordinal).map(endpoint_of);

@@ -93,7 +93,7 @@ fn convert_existing_certificates(values: &mut Transfer, side: &str, source: Cert
     if secret.is_some() && source != Certificates::FromSecret {
         values.report_not_carried_over(&path("existingSecret"), &why_unused);
     }
-    let Some(secret) = secret.filter(|_| source == Certificates::FromSecret) else {
+    let (Some(secret), Certificates::FromSecret) = (secret, source) else {
         for (name, _) in files {
             if values.take_non_default(&path(name)).is_some() {
                 values.report_not_carried_over(&path(name), &why_unused);
