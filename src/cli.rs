@@ -21,7 +21,7 @@ mod terminal;
 
 use crate::{
     clients::{
-        input::{self, is_plausible_path},
+        input::{self, is_plausible_path, non_empty_env},
         kubernetes::Connect,
     },
     desired::SCHEDULED,
@@ -99,11 +99,6 @@ fn is_automated() -> bool {
 /// Returns true if an environment variable is set and not empty.
 fn is_env_set(name: &str) -> bool {
     std::env::var_os(name).is_some_and(|value| !value.is_empty())
-}
-
-/// Reads an environment variable, treating an empty value as unset.
-fn non_empty_env(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 /// Runs the subcommand. Both `Ok` and `Err` hold an exit code. `Err` lets a command return early with `?`, and does

@@ -156,7 +156,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         ],
     ),
     ("restore_arg", &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "store"]),
-    ("record", &["stack", "desired", "observed", "kubernetes", "pki", "snapshot", "store"]),
+    ("record", &["stack", "desired", "observed", "input", "kubernetes", "pki", "snapshot", "store"]),
     ("rehearsal", &["stack", "desired", "kubernetes", "pki", "record", "store"]),
     ("image", &["desired"]),
     (

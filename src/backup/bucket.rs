@@ -31,7 +31,10 @@ use thiserror::Error;
 
 use crate::{
     backup::snapshot,
-    clients::new_pod::{FailedAttempt, retry_until_admitted},
+    clients::{
+        input::non_empty_env,
+        new_pod::{FailedAttempt, retry_until_admitted},
+    },
     stack::{Address, Backup},
     value::{
         backup_problem::full_pvc_advice,
@@ -183,7 +186,7 @@ impl Bucket {
     pub(crate) fn through_relay(address: &Address, relay: Relay) -> Result<Self, Error> {
         let mut settings = Settings::new(address, [], None)?;
         settings.relay = Some(relay);
-        Bucket::from_settings(settings, std::env::var(VARIABLE).unwrap_or_default())
+        Bucket::from_settings(settings, non_empty_env(VARIABLE).unwrap_or_default())
     }
 
     fn from_settings(settings: Settings, private_keys: String) -> Result<Self, Error> {

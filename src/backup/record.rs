@@ -25,7 +25,7 @@ use super::{
     store::{self, Location, Store, files::Folder},
 };
 use crate::{
-    clients::{kubernetes::Reader, pki},
+    clients::{input::non_empty_env, kubernetes::Reader, pki},
     desired::Desired,
     stack::Stack,
     value::{
@@ -145,10 +145,12 @@ pub fn store_of<'a>(snapshot: &Location, stack: &'a Stack) -> Store<'a> {
 
 /// Returns the private keys in the environment, or else those in the bucket's Secret.
 pub async fn private_keys(reader: &Reader, stack: &Stack) -> String {
-    match (std::env::var(VARIABLE), stack.private_key_secret()) {
-        (Ok(keys), _) if !keys.is_empty() => keys,
-        (_, Some(secret)) => reader.backup_private_keys(&secret).await.found().cloned().unwrap_or_default(),
-        (_, None) => String::new(),
+    match (non_empty_env(VARIABLE), stack.private_key_secret()) {
+        (Some(keys), _) => keys,
+        (None, Some(secret)) => {
+            reader.backup_private_keys(&secret).await.found().cloned().unwrap_or_default()
+        }
+        (None, None) => String::new(),
     }
 }
 

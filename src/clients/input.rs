@@ -23,6 +23,11 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 
 use crate::value::limit::{Exceeded, Limit};
 
+/// Reads an environment variable, treating an empty value as unset.
+pub(crate) fn non_empty_env(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
 /// Reads a file, a pipe or a device.
 ///
 /// # Errors

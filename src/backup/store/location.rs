@@ -14,6 +14,7 @@ use crate::{
         log::{self, recipe::Recipe},
         snapshot::{self, encrypted, is_encrypted, scratch},
     },
+    clients::input::non_empty_env,
     stack::{Address, Cloud, Stack},
     value::{canonical::hex, point, recipient::VARIABLE},
 };
@@ -179,9 +180,9 @@ async fn decrypt(file: &Path, scratch: &Path) -> Result<PathBuf, Error> {
     if let Some(copy) = scratch::copy_of(file) {
         return Ok(copy);
     }
-    let private_keys = match std::env::var(VARIABLE) {
-        Ok(keys) if !keys.is_empty() => keys,
-        _ => Box::pin(pod::read_private_keys()).await.unwrap_or_default(),
+    let private_keys = match non_empty_env(VARIABLE) {
+        Some(keys) => keys,
+        None => Box::pin(pod::read_private_keys()).await.unwrap_or_default(),
     };
     Ok(encrypted::open(file, scratch, private_keys).await?)
 }

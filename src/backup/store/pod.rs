@@ -17,6 +17,7 @@ use crate::{
         helper_pod::{HelperPod, PodRun},
     },
     clients::{
+        input::non_empty_env,
         kubernetes::{self, Clock, Reader, Writer},
         pki,
         progress::report,
@@ -182,7 +183,7 @@ fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
 
 impl Pods {
     async fn can_read_directly(&self, backup: &Backup) -> bool {
-        let has_key = std::env::var(VARIABLE).is_ok_and(|keys| !keys.is_empty());
+        let has_key = non_empty_env(VARIABLE).is_some();
         let lacks_key = self.decrypts && !backup.encrypt_to.is_empty() && !has_key;
         !lacks_key && bucket::has_credentials(backup.bucket.cloud) && is_readable_from_here(backup).await
     }

@@ -12,20 +12,23 @@ use super::{
     Client, Dial, Error, READ_DEADLINE, Stream,
     proto::{self, auth_client::AuthClient},
 };
-use crate::value::{
-    canonical::sha256,
-    member::{DataHash, Id, Role, Status},
-    metrics,
-    object::ObjectKey,
-    source::{Answerer, Fence, Position, RequestLimits, SourceError, SourceState},
-    version::Version,
+use crate::{
+    clients::input::non_empty_env,
+    value::{
+        canonical::sha256,
+        member::{DataHash, Id, Role, Status},
+        metrics,
+        object::ObjectKey,
+        source::{Answerer, Fence, Position, RequestLimits, SourceError, SourceState},
+        version::Version,
+    },
 };
 
 mod endpoint;
 mod settings;
 mod trust;
 
-use endpoint::{Endpoint, TlsSettings, non_empty_env};
+use endpoint::{Endpoint, TlsSettings};
 
 /// The source cluster, with a client for each endpoint.
 pub struct SourceCluster {

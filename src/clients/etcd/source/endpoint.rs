@@ -1,7 +1,7 @@
 //! Connects to one endpoint of a move's source, interpreting the environment variables as `etcdctl` does. See
 //! `newTLSConfig` in etcd's `client/v3/config.go`.
 
-use std::{env, sync::Arc};
+use std::sync::Arc;
 
 use http::Uri;
 
@@ -14,7 +14,8 @@ use crate::{
             login::Login,
             tls::{AcceptAnyServer, Tls},
         },
-        input, pki,
+        input::{self, non_empty_env},
+        pki,
     },
     value::{certificate::Shows, limit},
 };
@@ -34,10 +35,6 @@ pub struct TlsSettings {
     skips_verification: bool,
     /// Whether an endpoint without a scheme uses TLS.
     prefers_tls: bool,
-}
-
-pub fn non_empty_env(name: &str) -> Option<String> {
-    env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 fn read_file_from_env(name: &str) -> Result<Option<String>, String> {
