@@ -14,7 +14,7 @@ use crate::{
         terminal::output::Output,
     },
     clients::kubernetes,
-    engine::{observe::gather_with_kept_defaults, stack_file::StackFile},
+    engine::observe::gather_with_kept_defaults,
     output::render,
     plan::{self, Drift, Intent},
     report::{LastApply, last_apply},
@@ -102,9 +102,12 @@ async fn detect_drift(
         let found = StackDrift { stack: loaded.names().stack, since, drift: Drift::default() };
         return Ok(DriftOutcome::Compared(Box::new(found)));
     }
-    let applied = match applied_stack_file(loaded, &since) {
-        Ok(applied) => applied,
-        Err(reason) => {
+    let applied = match parse_stored(&loaded.file, &since.stack) {
+        Ok(checked) => checked.stack,
+        Err(findings) => {
+            let reason = format!(
+                "the last applied stack file is not valid for this version of etcdctl-stack: {findings}"
+            );
             return report_unknown(
                 &reason,
                 message!("run `plan` to compare the cluster with the current stack file instead"),
@@ -113,7 +116,7 @@ async fn detect_drift(
     };
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
-    let gathered = gather_with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
+    let gathered = gather_with_kept_defaults(&reader, &applied, &intent, machine_time).await?;
     let now = reader.to_server_time(machine_time());
     let drift = Drift {
         renewals: plan::due_renewals(&gathered.desired, &gathered.observed.live, now),
@@ -124,17 +127,6 @@ async fn detect_drift(
 
 fn error_diagnostics(reason: &Message, help: Option<Message>) -> Vec<Value> {
     vec![json!({ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help })]
-}
-
-/// Parses the stack file that the last apply recorded.
-fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
-    let text = since.stack.clone();
-    match parse_stored(&loaded.file, &text) {
-        Ok(checked) => Ok(StackFile { file: loaded.file.clone(), text, checked }),
-        Err(findings) => Err(format!(
-            "the last applied stack file is not valid for this version of etcdctl-stack: {findings}"
-        )),
-    }
 }
 
 fn exit_code(found: &DriftOutcome) -> Exit {

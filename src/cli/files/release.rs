@@ -13,7 +13,7 @@ use crate::{
         exit::Exit,
         terminal::output::Output,
     },
-    clients::{input, kubernetes::Reader},
+    clients::input,
     desired::Names,
     engine::{handle::Handle, stack_file::StackFile},
     stack::helm::{Allow, Presence, RENDERED, Release},
@@ -83,34 +83,21 @@ pub async fn complete_from_cluster(
     cluster: &Handle,
 ) -> Result<(Release, Option<String>), Message> {
     let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
-    let StackState { last_file, is_running } =
-        read_stack_state(&cluster.reader(), &Names::with_default_settings(&name, &namespace)).await?;
-    let presence = if is_running { Presence::Running } else { Presence::Absent };
-    let release = release.after(last_file.as_deref(), presence);
-    Ok((release, last_file))
-}
-
-struct StackState {
-    /// The text of the last applied stack file.
-    last_file: Option<String>,
-    /// Whether the StatefulSet exists, or the journal has a run that neither destroys nor releases the stack.
-    is_running: bool,
-}
-
-/// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
-/// stack right now. That Job writes the journal first and the StatefulSet second. We read them in the opposite
-/// order, so we never see a new StatefulSet without its journal.
-async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, Message> {
+    let names = &Names::with_default_settings(&name, &namespace);
+    let reader = cluster.reader();
+    // The release's other Job may be creating the stack right now. That Job writes the journal first and the
+    // StatefulSet second. We read them in the opposite order, so we never see a new StatefulSet without its journal.
     let stateful_set = reader.object(&names.stateful_set()).await;
     let journal = reader.journal(names).await.map_err(|error| error.message())?;
     if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&stateful_set, &journal) {
         return Err(reason.into());
     }
     let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
-    Ok(StackState {
-        last_file: run.map(|run| run.stack.clone()),
-        is_running: !stateful_set.is_absent() || run.is_some_and(|run| run.resolved_intent.end.is_none()),
-    })
+    let is_running = !stateful_set.is_absent() || run.is_some_and(|run| run.resolved_intent.end.is_none());
+    let presence = if is_running { Presence::Running } else { Presence::Absent };
+    let last_file = run.map(|run| run.stack.clone());
+    let release = release.after(last_file.as_deref(), presence);
+    Ok((release, last_file))
 }
 
 /// Adds allowances as if they had been passed on the command line.
