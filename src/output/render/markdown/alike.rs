@@ -5,11 +5,7 @@
 
 use serde_json::json;
 
-use super::{
-    Links, PlanWithStatus, headline,
-    limit::Limit,
-    page::{Page, render_to_fit},
-};
+use super::{Links, PlanWithStatus, headline, limit::Limit, page::render_single_plan};
 use crate::{
     output::plan_file::Content,
     plan::{Change, ChangeSource, Plan, Verb},
@@ -50,20 +46,8 @@ impl ComparablePlan {
         }
         let unmasked = saved.stored_plan().map_or_default(|stored| unmasked_values(&stored.plan));
         let normalized = PlanWithStatus { saved: &saved, news: plan_with_status.news.clone() };
-        let page = render_to_fit(
-            &Page {
-                plan_with_status: &normalized,
-                links: &Links::default(),
-                headline: true,
-                shared_warnings: &[],
-            },
-            Limit::NONE,
-        );
-        let text = format!(
-            "{:?}{unmasked}{}",
-            headline::danger(plan_with_status),
-            page.map(|page| page.text).unwrap_or_default()
-        );
+        let page = render_single_plan(&normalized, &Links::default(), Limit::NONE);
+        let text = format!("{:?}{unmasked}{}", headline::danger(plan_with_status), page.text);
         ComparablePlan { text, names }
     }
 

@@ -23,7 +23,7 @@ use crate::{
         },
     },
     plan::{
-        AccessChange, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root,
+        AccessChange, Change, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root,
         helm::is_helm_release_file,
     },
 };
@@ -60,7 +60,9 @@ pub fn render_single_plan(
 
 /// Renders the plan in as much detail as `limit` allows. Returns `None` if even the shortest form is too long.
 pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
-    let mut levels = Levels { changes: vec![Level::Whole; page.object_count()], sections: Sections::Whole };
+    let saved = page.plan_with_status.saved;
+    let changes = saved.stored_plan().map_or_default(|stored| stored.plan.changes.as_slice());
+    let mut levels = Levels { changes: vec![Level::Whole; changes.len()], sections: Sections::Whole };
     let mut sizes: Option<Vec<DiffSizes>> = None;
     loop {
         let text = page.render(&levels);
@@ -71,14 +73,16 @@ pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
             });
         }
         let excess = limit.length(&text) - limit.most;
-        let sizes = sizes.get_or_insert_with(|| {
-            let all = [Level::Whole, Level::Lines, Level::Paths, Level::Counted];
-            (0..page.object_count()).map(|object| all.map(|level| page.diff_size(object, level))).collect()
-        });
+        let sizes = sizes.get_or_insert_with(|| changes.iter().map(diff_sizes).collect());
         if !levels.shrink(sizes, excess) {
             return None;
         }
     }
+}
+
+fn diff_sizes(change: &Change) -> DiffSizes {
+    let size = |level: Level| -> usize { lines(change, level).iter().map(|line| line.len() + 1).sum() };
+    [Level::Whole, Level::Lines, Level::Paths, Level::Counted].map(size)
 }
 
 impl Page<'_> {
@@ -96,17 +100,6 @@ impl Page<'_> {
         format!("{}\n", text.trim_end())
     }
 
-    /// Returns the number of objects that the plan changes.
-    fn object_count(&self) -> usize {
-        self.plan().map_or(0, |plan| plan.changes.len())
-    }
-
-    /// Returns the size in bytes of one object's diff at `level`.
-    fn diff_size(&self, object: usize, level: Level) -> usize {
-        let change = self.plan().and_then(|plan| plan.changes.get(object));
-        change.map_or(0, |change| lines(change, level).iter().map(|line| line.len() + 1).sum())
-    }
-
     /// Returns true if a list is so long that it is truncated even at full detail.
     fn has_truncated_lists(&self) -> bool {
         let has_long_list = |plan: &Plan| {
@@ -121,10 +114,6 @@ impl Page<'_> {
                 has_long_list(&stored.plan) || own_warnings > MaxItems::ALL.0
             }
         }
-    }
-
-    fn plan(&self) -> Option<&Plan> {
-        self.plan_with_status.saved.stored_plan().map(|stored| &stored.plan)
     }
 
     fn heading(&self) -> String {
