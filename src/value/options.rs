@@ -159,7 +159,7 @@ fn path_below_mount<'a>(path: &'a str, mount: &Value) -> Option<&'a str> {
 }
 
 /// Returns the innermost mount that contains `path`, and the part of `path` below it.
-fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Value, &'p str)> {
+pub(crate) fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Value, &'p str)> {
     let all =
         items(&container["volumeMounts"]).filter_map(|mount| Some((mount, path_below_mount(path, mount)?)));
     all.min_by_key(|(_, rest)| rest.len())

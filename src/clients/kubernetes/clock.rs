@@ -13,7 +13,7 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
-use crate::value::certificate::BACKDATED;
+use crate::value::{certificate::BACKDATED, point::format_utc_seconds};
 
 /// This machine's clock, corrected by one API server. Clones share the correction.
 #[derive(Clone, Debug)]
@@ -39,12 +39,11 @@ impl Clock {
     pub fn is_wrong(&self) -> Option<String> {
         let local = (self.machine)();
         let server = self.now();
-        let format_time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
         (local.duration_since(server).abs() > BACKDATED).then(|| {
             format!(
                 "this machine's clock says {}, but the API server's says {}",
-                format_time(local),
-                format_time(server)
+                format_utc_seconds(local),
+                format_utc_seconds(server)
             )
         })
     }

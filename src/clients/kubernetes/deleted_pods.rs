@@ -11,7 +11,7 @@ use crate::{desired::Names, world::observed::Pod};
 impl Reader {
     /// Returns the current resource version of the list of the members' pods.
     pub(crate) async fn pod_list_version(&self, names: &Names) -> Result<String, Error> {
-        let list = self.http.get(&pod_list_path(names)).await?.body;
+        let list = self.http.get(&pod_list_path(names)).await?;
         let version = list["metadata"]["resourceVersion"].as_str();
         version.map(str::to_owned).ok_or_else(|| Error::Server("the list of pods has no version".to_owned()))
     }
@@ -23,7 +23,7 @@ impl Reader {
             pod_list_path(names),
             path::encoded(version)
         );
-        deleted_pods_in(self.http.get(&watch).await?.body)
+        deleted_pods_in(self.http.get(&watch).await?)
     }
 }
 

@@ -77,7 +77,7 @@ impl Reader {
         let namespace = key.namespace.as_deref().unwrap_or_default();
         let events = path::in_namespace("/api/v1", namespace, "events");
         let path = format!("{events}?fieldSelector=involvedObject.uid%3D{}", path::name(uid));
-        Ok(self.http.get(&path).await?.body)
+        self.http.get(&path).await
     }
 
     /// Returns the probe whose failure caused the last exit of the pod's etcd container, or an exit shortly before.

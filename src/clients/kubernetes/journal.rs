@@ -74,7 +74,7 @@ impl Writer {
     pub(super) async fn require_known_journal_format(&self, names: &Names) -> Result<(), Error> {
         let key = names.journal();
         let response = self.http.get(&path::object(&key)).await;
-        parse_response(&key, response.map(|response| Some(response.body)), &[]).map(drop)
+        parse_response(&key, response.map(Some), &[]).map(drop)
     }
 
     /// Writes the journal: creates it if `read` is `None`, or else replaces the

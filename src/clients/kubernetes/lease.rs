@@ -145,12 +145,12 @@ impl Writer {
     ) -> Result<Lock, Error> {
         let key = names.lease();
         let (method, path, mut body) = match self.http.get(&path::object(&key)).await {
-            Ok(response) => {
-                require_stack_label(names, &response.body)?;
-                if let Some(held) = parse_holder(&response.body).filter(|held| !is_dead(&held.identity)) {
-                    self.require_expired(&response.body, held, now, seconds)?;
+            Ok(body) => {
+                require_stack_label(names, &body)?;
+                if let Some(held) = parse_holder(&body).filter(|held| !is_dead(&held.identity)) {
+                    self.require_expired(&body, held, now, seconds)?;
                 }
-                (Method::PUT, path::object(&key), response.body)
+                (Method::PUT, path::object(&key), body)
             }
             Err(Error::NotFound(_)) => {
                 (Method::POST, path::collection(Kind::Lease, key.namespace.as_deref()), new_lease(names))

@@ -104,7 +104,7 @@ impl Reader {
     pub(crate) async fn read_log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
         let response = tokio::time::timeout(KUBELET_TIMEOUT, self.http.get(&path)).await;
-        Ok(log_text(response.map_err(|_| Error::Timeout { seconds: KUBELET_TIMEOUT.as_secs() })??.body))
+        Ok(log_text(response.map_err(|_| Error::Timeout { seconds: KUBELET_TIMEOUT.as_secs() })??))
     }
 
     /// Returns the free space on a member's volume, as last measured by the kubelet.
@@ -124,7 +124,7 @@ impl Reader {
             .get(&format!("/api/v1/nodes/{}/proxy/stats/summary", path::name(node)))
             .await
             .map_err(|error| error.to_string())?;
-        let pod_stats = items(&summary.body["pods"]).filter(|pod| pod["podRef"]["uid"] == *uid);
+        let pod_stats = items(&summary["pods"]).filter(|pod| pod["podRef"]["uid"] == *uid);
         let volume = pod_stats
             .flat_map(|pod| items(&pod["volume"]))
             .find(|volume| volume["name"] == names.inherited.claim);
@@ -148,7 +148,7 @@ impl Reader {
             let message = quoted::redact_values(event["message"].as_str()?.trim(), &Content::None);
             Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
         };
-        items(&response.ok()?.body["items"]).filter_map(eviction).max_by_key(|eviction| eviction.at)
+        items(&response.ok()?["items"]).filter_map(eviction).max_by_key(|eviction| eviction.at)
     }
 
     /// Reads the current facts about a certificate's Secret.

@@ -108,7 +108,7 @@ impl Reader {
 
     /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.
     async fn discover_resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
-        let groups = self.http.get("/apis").await?.body;
+        let groups = self.http.get("/apis").await?;
         let mut roots = vec!["/api/v1".to_owned()];
         roots.extend(
             items(&groups["groups"]).flat_map(api_group_versions).map(|version| format!("/apis/{version}")),
@@ -121,7 +121,7 @@ impl Reader {
             match list {
                 // Every version of a kind lists the same objects.
                 Ok(list) => {
-                    let listed = listable_resources(root, &list.body, namespace);
+                    let listed = listable_resources(root, &list, namespace);
                     resources
                         .extend(listed.into_iter().filter(|resource| seen.insert(resource.name.clone())));
                 }

@@ -38,7 +38,7 @@ impl Writer {
         let key = names.lease();
         let mut attempt = 0;
         loop {
-            let mut body = self.http.get(&path::object(&key)).await?.body;
+            let mut body = self.http.get(&path::object(&key)).await?;
             require_stack_label(names, &body)?;
             let before = parse_pause(&body);
             let after = change(parse_pause(&body));

@@ -117,15 +117,10 @@ impl Reader {
             sleep(POLL_INTERVAL).await;
         };
         let logs = containers.iter().map(async |name| {
-            let log = self
-                .http
-                .get(&format!(
-                    "{}/log?container={name}&timestamps=true&tailLines=100&limitBytes={LOG_BYTES}",
-                    path::object(key)
-                ))
-                .await;
+            let query = format!("container={name}&timestamps=true&tailLines=100&limitBytes={LOG_BYTES}");
+            let log = self.http.get(&format!("{}/log?{query}", path::object(key))).await;
             let log = log.map_err(|error| format!("the pod's log cannot be read: {error}"))?;
-            Ok::<_, String>((name.clone(), redact_log(&log_text(log.body))))
+            Ok::<_, String>((name.clone(), redact_log(&log_text(log))))
         });
         let logs = join_all(logs).await.into_iter().collect::<Result<_, _>>()?;
         Ok(Printed { node: pod["spec"]["nodeName"].as_str().map(str::to_owned), logs })

@@ -253,9 +253,7 @@ impl Reader {
             live.rights = rights;
             live.kubernetes = kubernetes;
             live.revisions = revisions.into();
-            live.storage_classes = storage_classes
-                .map(|classes| classes.into_iter().map(|listed| listed.class).collect())
-                .into();
+            live.storage_classes = storage_classes.into();
             live.nodes = nodes.into();
             live.karpenter_api = karpenter_api;
             live.quotas = quotas.into();
@@ -320,16 +318,16 @@ impl Reader {
 
     /// Reads a node. Uses a field selector, so that the `list` permission is enough.
     pub async fn node(&self, name: &str) -> Lookup<Node> {
-        let response = self.http.get(&path::with_name(&path::collection(Kind::Node, None), name)).await;
-        let first = response.map(|response| response.body.pointer("/items/0").cloned());
+        let list = self.http.get(&path::with_name(&path::collection(Kind::Node, None), name)).await;
+        let first = list.map(|list| list.pointer("/items/0").cloned());
         to_lookup(first, |body| parse::node(&body))
     }
 
     /// Whether nodes report allocatable ephemeral storage, based on a sample of up to ten. Almost all nodes do, so
     /// this returns `true` if no node can be read.
     pub async fn nodes_count_disk(&self) -> bool {
-        let Ok(response) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
-        let nodes = response.body["items"].as_array().cloned().unwrap_or_default();
+        let Ok(list) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
+        let nodes = list["items"].as_array().cloned().unwrap_or_default();
         nodes.is_empty()
             || nodes.iter().any(|node| node["status"]["allocatable"].get(crate::desired::DISK).is_some())
     }
@@ -340,10 +338,9 @@ impl Reader {
         let found = match key.kind {
             Kind::Namespace => self.get_cached(&path).await,
             Kind::Secret if let Some(secrets) = &self.http.secrets => {
-                let request = Box::pin(async { Ok(self.http.get(&path).await?.body) });
-                secrets.get_or_fetch(path.clone(), request).await
+                secrets.get_or_fetch(path.clone(), Box::pin(self.http.get(&path))).await
             }
-            _ => self.http.get(&path).await.map(|response| response.body),
+            _ => self.http.get(&path).await,
         };
         match found {
             Ok(body) => Ok(Some(body)),
@@ -354,7 +351,7 @@ impl Reader {
 
     /// Reads a path that many stacks need, reusing the response if this connection shares responses.
     async fn get_cached(&self, path: &str) -> Result<Value, Error> {
-        self.http.cached_or_fetch(path, async { Ok(self.http.get(path).await?.body) }).await
+        self.http.cached_or_fetch(path, self.http.get(path)).await
     }
 
     /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if we have permission.

@@ -72,16 +72,16 @@ impl Http {
         Http { session, server, plugin: None, heard: None, clock: None, response_cache: None, secrets: None }
     }
 
-    /// Sends a GET request, with retries.
-    pub async fn get(&self, path: &str) -> Result<ApiResponse, Error> {
-        self.ask(Method::GET, path, Content::None).await
+    /// Sends a GET request, with retries, and returns the body.
+    pub async fn get(&self, path: &str) -> Result<Value, Error> {
+        Ok(self.ask(Method::GET, path, Content::None).await?.body)
     }
 
     /// Sends a GET request and returns the body, or `None` on 404.
     pub async fn get_if_exists(&self, path: &str) -> Result<Option<Value>, Error> {
         match self.get(path).await {
             Err(Error::NotFound(_)) => Ok(None),
-            response => Ok(Some(response?.body)),
+            body => body.map(Some),
         }
     }
 
@@ -370,7 +370,7 @@ mod tests {
     async fn failed_reads_are_retried_but_failed_writes_are_not() {
         let (http, asked) = server(vec![busy("1"), response(200, "{}")]);
         let start = Instant::now();
-        assert_eq!(http.get("/api").await.unwrap().code, 200);
+        assert_eq!(http.ask(Method::GET, "/api", Content::None).await.unwrap().code, 200);
         assert!(start.elapsed() >= Duration::from_secs(1));
         assert_eq!(asked.load(Ordering::Relaxed), 2);
 
@@ -398,7 +398,7 @@ mod tests {
         let shown = "run 'etcdctl-stack destroy FILE', says https://(not shown)@policy";
         let warning = Response::builder().header(header::WARNING, format!("299 - \"{text}\""));
         let (http, _) = server(vec![warning.body("{}").unwrap(), response(422, text)]);
-        let warnings = http.get("/api").await.unwrap().warnings;
+        let warnings = http.ask(Method::GET, "/api", Content::None).await.unwrap().warnings;
         assert_eq!(Vec::from_iter(warnings.iter().map(|warning| Message::from(warning).text())), [shown]);
         assert_eq!(http.get("/api").await.unwrap_err().message().text(), shown);
     }
@@ -409,7 +409,7 @@ mod tests {
             .header(header::WARNING, r#"299 - "spec.x: \"a\" is old""#)
             .header(header::WARNING, "299 - \"zweite, späte Warnung\"".as_bytes());
         let (http, _) = server(vec![response.body("{}").unwrap()]);
-        let warnings = http.get("/api").await.unwrap().warnings;
+        let warnings = http.ask(Method::GET, "/api", Content::None).await.unwrap().warnings;
         assert_eq!(warnings, ["spec.x: \"a\" is old", "zweite, späte Warnung"]);
     }
 }

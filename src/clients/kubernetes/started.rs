@@ -179,7 +179,7 @@ impl Reader {
     async fn process_from_log(&self, member: &Member<'_>) -> Result<Process, String> {
         let query = format!("container={}&limitBytes={LOG_BYTES}", path::name(member.container()));
         let log = match self.http.get(&format!("{}/log?{query}", path::object(&member.key))).await {
-            Ok(response) => response.body,
+            Ok(log) => log,
             Err(Error::Forbidden(_)) => return Err("you have no permission to read its log".to_owned()),
             Err(error) => return Err(format!("its log cannot be read ({error})")),
         };

@@ -10,22 +10,12 @@ use crate::{
     world::observed::{Lookup, StorageClass},
 };
 
-/// The provisioner of classes whose volumes are created by hand.
-/// <https://kubernetes.io/docs/concepts/storage/storage-classes/#local>
-const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
-
 /// Kubernetes accepts either annotation.
 const DEFAULT_ANNOTATIONS: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 
-#[derive(Clone)]
-pub(super) struct ListedClass {
-    pub class: StorageClass,
-    pub has_provisioner: bool,
-}
-
 impl Reader {
-    pub(super) async fn storage_classes(&self) -> Result<Lookup<Vec<ListedClass>>, Error> {
+    pub(super) async fn storage_classes(&self) -> Result<Lookup<Vec<StorageClass>>, Error> {
         let path = path::collection(Kind::StorageClass, None);
         let bodies =
             self.http.list_optional_cached(&path, "StorageClasses", |body| Some(body.clone())).await?;
@@ -33,18 +23,17 @@ impl Reader {
     }
 }
 
-fn parse_classes(bodies: &[Value]) -> Vec<ListedClass> {
+fn parse_classes(bodies: &[Value]) -> Vec<StorageClass> {
     let default = default_class_name(bodies);
     let parse = |body: &Value| {
         let name = metadata_field(body, "name");
-        let class = StorageClass {
+        StorageClass {
             name: name.to_owned(),
             is_default: default == Some(name),
             expandable: body["allowVolumeExpansion"] == true,
             binding_mode: body["volumeBindingMode"].as_str().unwrap_or("Immediate").to_owned(),
             provisioner: body["provisioner"].as_str().map(str::to_owned),
-        };
-        ListedClass { class, has_provisioner: body["provisioner"] != NO_PROVISIONER }
+        }
     };
     bodies.iter().map(parse).collect()
 }
@@ -80,7 +69,7 @@ mod tests {
                 class("io1", 2024, annotation),
                 class("io2", 2026, "unrelated"),
             ]);
-            let is_default: Vec<bool> = classes.iter().map(|listed| listed.class.is_default).collect();
+            let is_default: Vec<bool> = classes.iter().map(|class| class.is_default).collect();
             assert_eq!(is_default, [false, true, false, false]);
         }
     }

@@ -14,6 +14,10 @@ use crate::{
 
 const VOLUMES: &str = "/api/v1/persistentvolumes";
 
+/// The provisioner of classes whose volumes are created by hand.
+/// <https://kubernetes.io/docs/concepts/storage/storage-classes/#local>
+const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
+
 impl Reader {
     /// Lists the PersistentVolumes of the stack's StorageClass.
     ///
@@ -31,8 +35,8 @@ impl Reader {
             Some("") => String::new(),
             named => match self.storage_classes().await? {
                 Lookup::Found(classes) => {
-                    match classes.into_iter().find(|listed| listed.class.is_selected_by(named)) {
-                        Some(listed) if !listed.has_provisioner => listed.class.name,
+                    match classes.into_iter().find(|class| class.is_selected_by(named)) {
+                        Some(class) if class.provisioner.as_deref() == Some(NO_PROVISIONER) => class.name,
                         _ => return self.volumes_bound_in_namespace(&desired.names.namespace).await,
                     }
                 }

@@ -47,8 +47,8 @@ impl Reader {
         let mut all = BTreeMap::new();
         for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
             let path = format!("/apis/admissionregistration.k8s.io/v1/{}s", kind.to_lowercase());
-            let Ok(response) = self.http.get(&path).await else { continue };
-            for item in items(&response.body["items"]) {
+            let Ok(list) = self.http.get(&path).await else { continue };
+            for item in items(&list["items"]) {
                 let object = format!("{kind}/{}", metadata_field(item, "name"));
                 let names = items(&item["webhooks"]).filter_map(|webhook| webhook["name"].as_str());
                 all.extend(names.map(|name| (name.to_owned(), object.clone())));

@@ -299,7 +299,7 @@ impl Writer {
     /// Reads the certificate and key from a CA's Secret.
     pub async fn pair(&self, key: &ObjectKey) -> Lookup<Credentials> {
         match self.http.get(&path::object(key)).await {
-            Ok(response) => match secret::ca_credentials(&response.body) {
+            Ok(body) => match secret::ca_credentials(&body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!("`{key}` does not contain a certificate and its key")),
             },
@@ -340,7 +340,7 @@ impl Writer {
 
     /// Reads an object that we have seen before. Fails with [`Error::Stale`] if the object was deleted.
     pub(super) async fn get_existing(&self, key: &ObjectKey) -> Result<Value, Error> {
-        Ok(self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body)
+        self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)
     }
 
     /// Sends a merge patch for an object that we have seen before. Fails with [`Error::Stale`] if it was deleted.

@@ -15,7 +15,9 @@ use crate::{
     clients::kubernetes::secret,
     value::{
         object::{Kind, Named, ObjectKey, items},
-        options::{OF_GO, OF_STOP_HOOKS, Unseen, command_line, may_set_an_option, runs_etcd_directly},
+        options::{
+            OF_GO, OF_STOP_HOOKS, Unseen, command_line, deepest_mount, may_set_an_option, runs_etcd_directly,
+        },
     },
 };
 
@@ -55,12 +57,7 @@ fn object_and_key_of_env_entry<'a>(member: &Member<'_>, entry: &'a Value) -> Opt
 
 /// Returns the objects and keys that may provide the file at `path`. A projected volume can give several.
 pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)> {
-    let below = |mount: &Value| {
-        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
-        (rest.is_empty() || rest.starts_with('/')).then_some(rest)
-    };
-    let mounts = items(&member.etcd["volumeMounts"]).filter_map(|mount| Some((mount, below(mount)?)));
-    let Some((mount, rest)) = mounts.min_by_key(|(_, rest)| rest.len()) else { return Vec::new() };
+    let Some((mount, rest)) = deepest_mount(member.etcd, path) else { return Vec::new() };
     let file = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
     let file = file.trim_matches('/');
     let volumes = items(&member.pod["spec"]["volumes"]).filter(|volume| volume["name"] == mount["name"]);
