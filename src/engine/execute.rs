@@ -111,6 +111,7 @@ mod world;
 pub use failure::Failure;
 use held::Held;
 pub use live::Person;
+pub(crate) use live::SnapshotState;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
 pub use record_run::{finished, update_journal};

@@ -7,7 +7,7 @@ use crate::{
     clients::kubernetes,
     desired::Desired,
     engine::{
-        execute::{Failure, LiveWorld, Options, StopSignal, World as _, execute, finished},
+        execute::{Failure, LiveWorld, Options, SnapshotState, StopSignal, World as _, execute, finished},
         handle::{Handle, LockWait, PendingApply, Ready},
         identity::is_dead,
         observe::{Planned, observe_adjusted},
@@ -86,7 +86,6 @@ impl<'a> Locked<'a> {
         let Planned { plan, desired, .. } = &approved.planned;
         let Settings { step_timeout, lock_timeout, .. } = settings;
         let made_namespace = create_namespace_if_planned(handle, plan).await?;
-        let names = &desired.names;
         let who = handle.who();
         let clock = handle.machine_clock();
         // All attempts share one writer, because the writer tracks how long the lock has gone without renewal.
@@ -94,23 +93,15 @@ impl<'a> Locked<'a> {
         let lock = async || {
             let snapshot_dir =
                 approved.caller.destination.as_ref().and_then(|destination| destination.snapshot_dir.clone());
-            LiveWorld::locked(
-                handle.reader(),
-                writer.clone(),
-                names.clone(),
-                who,
-                clock,
-                is_dead,
-                snapshot_dir,
-            )
-            .await
+            let snapshots = SnapshotState::new(snapshot_dir, step_timeout);
+            LiveWorld::locked(handle.reader(), writer.clone(), desired, who, clock, is_dead, snapshots).await
         };
         let wait = LockWait {
             guard_timeout: lock_timeout.max(step_timeout),
             user_timeout: lock_timeout,
-            ..handle.guard_lock_wait(names, Duration::from_secs(1))
+            ..handle.guard_lock_wait(&desired.names, Duration::from_secs(1))
         };
-        let mut world = wait.retry_while_locked(lock, waits_for).await?.with_stack(desired, step_timeout);
+        let mut world = wait.retry_while_locked(lock, waits_for).await?;
         world.person = settings.person.take();
         let options = Options {
             approved: digest.clone(),

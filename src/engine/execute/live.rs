@@ -5,7 +5,6 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     hash::{BuildHasher, Hasher, RandomState},
-    path::PathBuf,
     time::Duration,
 };
 
@@ -23,7 +22,7 @@ use crate::{
         kubernetes::{self, BindingOutcome, Expect, Reader, Version, Writer},
         tunnel,
     },
-    desired::{Names, RECEIVER, fetching, relay_pod_keys},
+    desired::{Desired, Names, RECEIVER, fetching, relay_pod_keys},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
@@ -61,6 +60,7 @@ mod upload;
 
 use lock::HeldLock;
 pub use lock::{LOCK_SECONDS, UNRENEWED_SECONDS};
+pub(crate) use snapshots::SnapshotState;
 use snapshots::refused;
 pub use source::Person;
 
@@ -68,6 +68,7 @@ pub use source::Person;
 pub struct LiveWorld {
     reader: Reader,
     writer: Writer,
+    desired: Desired,
     names: Names,
     clock: fn() -> Timestamp,
     lock: Mutex<HeldLock>,
@@ -77,7 +78,7 @@ pub struct LiveWorld {
     credentials: Mutex<Option<Credentials>>,
     /// The cached clients of the members, by ordinal.
     members: Mutex<BTreeMap<usize, etcd::Client>>,
-    snapshots: snapshots::SnapshotState,
+    snapshots: SnapshotState,
     /// The source cluster of `--move-in`, or an error message if its environment variables are unusable. Set on first
     /// use.
     move_source: std::sync::OnceLock<Result<etcd::SourceCluster, String>>,
@@ -89,33 +90,33 @@ pub struct LiveWorld {
 }
 
 impl LiveWorld {
-    /// Acquires the lock as `identity`. `is_dead` reports whether the current holder is known to have exited,
-    /// and `snapshots` is the local directory for snapshots.
+    /// Acquires the lock as `identity`. `is_dead` reports whether the current holder is known to have exited.
     ///
     /// # Errors
     ///
     /// Returns [`kubernetes::Error::Locked`] if another run holds the lock.
-    pub async fn locked(
+    pub(crate) async fn locked(
         reader: Reader,
         writer: Writer,
-        names: Names,
+        desired: &Desired,
         identity: &str,
         clock: fn() -> Timestamp,
         is_dead: impl Fn(&str) -> bool,
-        snapshots: Option<PathBuf>,
+        snapshots: SnapshotState,
     ) -> Result<Self, kubernetes::Error> {
         let now = reader.to_server_time(clock());
-        let lock = writer.lock(&names, identity, now, LOCK_SECONDS, is_dead).await?;
+        let lock = writer.lock(&desired.names, identity, now, LOCK_SECONDS, is_dead).await?;
         Ok(LiveWorld {
             reader,
             writer,
-            names,
+            desired: desired.clone(),
+            names: desired.names.clone(),
             clock,
             lock: Mutex::new(HeldLock::new(lock, identity, now)),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
-            snapshots: snapshots::SnapshotState::new(snapshots),
+            snapshots,
             move_source: Default::default(),
             source_stopped_at: Mutex::default(),
             person: None,
@@ -521,7 +522,7 @@ impl World for LiveWorld {
     }
 
     fn fetching(&self, pod: &Object, file: &SnapshotFile) -> Option<Object> {
-        fetching(pod, &self.snapshots.desired.as_ref()?.stack, &file.path, &file.sha256)
+        fetching(pod, &self.desired.stack, &file.path, &file.sha256)
     }
 
     async fn transfer_in(&self, pod: &ObjectKey) -> Option<Transfer> {

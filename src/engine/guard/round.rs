@@ -13,7 +13,7 @@ use crate::{
         guard::{SNAPSHOTS, approved, repairs_needing_cluster_view, rules_to_repair},
     },
     engine::{
-        execute::{LiveWorld, StopSignal},
+        execute::{LiveWorld, SnapshotState, StopSignal},
         identity,
         observe::observe_for_guard,
     },
@@ -88,18 +88,11 @@ impl Guard<'_> {
         let reader = self.reader.clone();
         let writer = self.writer.clone();
         let clock = self.handle.machine_clock();
-        let snapshot_dir = Some(SNAPSHOTS.into());
-        let locked = LiveWorld::locked(
-            reader,
-            writer,
-            desired.names.clone(),
-            &self.who,
-            clock,
-            identity::is_dead,
-            snapshot_dir,
-        );
+        let snapshots = SnapshotState::new(Some(SNAPSHOTS.into()), STEP_TIMEOUT);
+        let locked =
+            LiveWorld::locked(reader, writer, &desired, &self.who, clock, identity::is_dead, snapshots);
         let world = match locked.await {
-            Ok(world) => world.with_stack(&desired, STEP_TIMEOUT),
+            Ok(world) => world,
             Err(Error::Locked { .. } | Error::Unrenewed { .. }) => {
                 return Ok(Next::Soon(self.handle.now().checked_add(Duration::from_secs(3)).ok()));
             }

@@ -63,7 +63,7 @@ impl LiveWorld {
     /// writes the record. A stack without a bucket uses the local snapshot directory instead, but only if backups
     /// exist.
     pub(super) async fn store_data_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         let dir = self.snapshot_dir().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
             let silence =
@@ -121,7 +121,7 @@ impl LiveWorld {
 
     /// Leaves the mark of a `destroy` next to the backups on this machine and in the bucket.
     pub(super) async fn store_destroy_mark(&self) -> Result<(), Failure> {
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         let dir = self.snapshot_dir().ok();
         let moved = dir.map(|dir| dir.join(KnownSnapshot::MOVED)).filter(|moved| moved.is_dir());
         let dirs = dir.map(Path::to_owned).into_iter().chain(moved);
@@ -166,10 +166,7 @@ impl LiveWorld {
         stop: &StopSignal,
         mut say_waiting: impl FnMut(String),
     ) -> Verdict {
-        let Ok(desired) = self.helper_pod_runner().map(|runner| runner.desired) else {
-            return Verdict::NoProblem;
-        };
-        let stack = &desired.stack;
+        let stack = &self.desired.stack;
         // Skip the test if backups use no pods and this machine has no bucket credentials. The user might run `backup`
         // on another machine.
         if stack.bucket_for_pods().is_none()
@@ -197,7 +194,7 @@ impl LiveWorld {
             Err(Setback::Failed(failure)) => Some(self.explain_failed_test(Some(&failure.to_string())).await),
             Err(Setback::Unfinished) => Some(self.explain_failed_test(None).await),
             Err(Setback::NotStarted(why)) => {
-                return Verdict::Inconclusive(describe_untested(desired, &why));
+                return Verdict::Inconclusive(describe_untested(&self.desired, &why));
             }
         };
         let failed = why.map(|why| FailedTest {
@@ -229,29 +226,25 @@ impl LiveWorld {
             }
             _ => Setback::Unfinished,
         };
-        if let Ok(pods) = self.helper_pod_runner() {
-            pods.end(&key).await;
-        }
+        self.helper_pod_runner().end(&key).await;
         setback
     }
 
     /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if
     /// policies cannot be listed.
     async fn read_egress_hint(&self, error: Option<&str>) -> Option<String> {
-        let desired = self.helper_pod_runner().ok()?.desired;
-        let pod = backup_test_pod(desired)?;
+        let pod = backup_test_pod(&self.desired)?;
         let policies = self.reader.network_policies(&self.names.namespace).await.ok()?;
-        egress_hint(desired, &pod, policies.found()?, error)
+        egress_hint(&self.desired, &pod, policies.found()?, error)
     }
 
     /// Runs the backup test. If the stack does not use pods for backups, this machine lists the bucket.
     /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
     /// become Ready within `TEST_TIMEOUT` and before `end`.
     async fn try_backup(&self, end: Instant) -> Result<(), Setback> {
-        let desired = self.helper_pod_runner()?.desired;
-        let Desired { stack, streamer, names, .. } = desired;
+        let Desired { stack, streamer, names, .. } = &self.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
-        let Some(pod) = backup_test_pod(desired) else {
+        let Some(pod) = backup_test_pod(&self.desired) else {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return Ok(self.while_renewing_lock(listed).await?);
         };
@@ -277,7 +270,7 @@ impl LiveWorld {
     /// Runs the test pod. If the Secret has no private key, repeats the test without decryption, because the key may be
     /// kept offline. Only a streamer cannot work without the key.
     async fn run_test_pod(&self, pod: &Object) -> Result<(), Setback> {
-        let is_key_optional = self.helper_pod_runner()?.desired.streamer.is_none();
+        let is_key_optional = self.desired.streamer.is_none();
         match self.run_bucket_pod(pod, Task::Ask).await {
             Err(Setback::Failed(failure))
                 if is_key_optional && backup::reports_missing_key(&failure.to_string()) =>
@@ -292,7 +285,7 @@ impl LiveWorld {
     async fn run_bucket_pod(&self, pod: &Object, task: Task) -> Result<(), Setback> {
         let time = if task == Task::Note { NOTE_TIMEOUT } else { POD_IDLE_TIMEOUT };
         let done = self
-            .delete_pod_then_run(&pod.key, self.helper_pod_runner()?.run_pod_to_completion(pod, task, time))
+            .delete_pod_then_run(&pod.key, self.helper_pod_runner().run_pod_to_completion(pod, task, time))
             .await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.delete_pod_then_run(&pod.key, async {}).await?;

@@ -32,7 +32,7 @@ impl LiveWorld {
         asked: &KeyRestore,
     ) -> Result<Vec<KeyWrite>, Failure> {
         let member = self.client(via).await?;
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         let sources = Sources { member: Some(&member), stack, dir: self.snapshot_dir().ok() };
         let compared = self
             .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
@@ -53,11 +53,7 @@ impl LiveWorld {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
         let all_keys =
             KeyRestore { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
-        let sources = Sources {
-            member: None,
-            stack: &self.helper_pod_runner()?.desired.stack,
-            dir: self.snapshot_dir().ok(),
-        };
+        let sources = Sources { member: None, stack: &self.desired.stack, dir: self.snapshot_dir().ok() };
         Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error
         {
             NotCompared::Failed(why, Some(help)) => refused(message!("{why}; {help}", why, help)),

@@ -21,7 +21,7 @@ const STORE_TIMEOUT: Duration = Duration::from_secs(45);
 impl LiveWorld {
     /// Implements [`World::store_record`](crate::engine::execute::World::store_record).
     pub(super) async fn store_record_and_cas(&self, record: &StackRecord) -> Result<(), Failure> {
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         if let Some(why) = self.snapshots.failed_note.lock().await.clone() {
             return Err(refused(why));
         }
@@ -59,7 +59,7 @@ impl LiveWorld {
         file: &str,
         key_sha256: &str,
     ) -> Result<(), Failure> {
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         let read = async {
             let keys = record::private_keys(&self.reader, stack).await;
             record::read_cas(file, stack, &keys).await.map_err(refused)

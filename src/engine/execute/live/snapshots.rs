@@ -23,8 +23,8 @@ use crate::{
     },
     clients::{etcd, tunnel},
     desired::{
-        Desired, RECEIVER, clear_disk_request, drill_pod, is_without_clients, listed_data_dirs,
-        volume_lister_pod, with_disk,
+        RECEIVER, clear_disk_request, drill_pod, is_without_clients, listed_data_dirs, volume_lister_pod,
+        with_disk,
     },
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
@@ -41,10 +41,8 @@ use crate::{
 };
 
 /// A run's snapshot destinations, and details of the snapshots that it has saved.
-pub(super) struct SnapshotState {
+pub(crate) struct SnapshotState {
     snapshot_dir: Option<PathBuf>,
-    /// The stack, whose file says how pods reach the bucket. `None` until `with_stack` is called.
-    pub(super) desired: Option<Desired>,
     /// The route of the next snapshot.
     pub(super) route: Mutex<Route>,
     /// Whether the stack only reads its bucket, which holds another stack's backups.
@@ -66,16 +64,16 @@ pub(super) struct SnapshotState {
 }
 
 impl SnapshotState {
-    pub(super) fn new(snapshot_dir: Option<PathBuf>) -> Self {
+    /// `snapshot_dir` is the local directory for snapshots. The run's `step_timeout` is the idle timeout of its pods.
+    pub(crate) fn new(snapshot_dir: Option<PathBuf>, step_timeout: Duration) -> Self {
         SnapshotState {
             snapshot_dir,
-            desired: None,
             route: Route::Local.into(),
             only_reads_bucket: Mutex::default(),
             detour: Mutex::default(),
             postponed: Mutex::default(),
             failed_note: Mutex::default(),
-            idle_timeout: Duration::ZERO,
+            idle_timeout: step_timeout,
             sizes: Mutex::default(),
             fresh: Mutex::default(),
         }
@@ -96,15 +94,6 @@ pub(super) fn refused(reason: impl Argument) -> Failure {
 }
 
 impl LiveWorld {
-    /// Enables pods to transfer snapshots to and from the stack's bucket, with `step_timeout` as their idle
-    /// timeout.
-    #[must_use]
-    pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
-        self.snapshots.desired = Some(desired.clone());
-        self.snapshots.idle_timeout = step_timeout;
-        self
-    }
-
     /// Sets the route for all later snapshots.
     pub(crate) async fn set_snapshot_route(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
@@ -118,7 +107,7 @@ impl LiveWorld {
     /// Returns the stack's bucket, unless it has none or only reads it.
     pub(super) async fn writable_bucket(&self) -> Option<Store<'_>> {
         let only_reads = *self.snapshots.only_reads_bucket.lock().await;
-        Store::in_bucket(&self.snapshots.desired.as_ref()?.stack).filter(|_| !only_reads)
+        Store::in_bucket(&self.desired.stack).filter(|_| !only_reads)
     }
 
     pub(super) fn snapshot_dir(&self) -> Result<&Path, Failure> {
@@ -133,7 +122,7 @@ impl LiveWorld {
 
     /// Returns the keys to which a snapshot that stays on this machine is encrypted, or `None` if it may stay plain.
     pub(super) async fn keys_for_local_snapshots(&self) -> Option<&[String]> {
-        let stack = &self.snapshots.desired.as_ref()?.stack;
+        let stack = &self.desired.stack;
         let route = *self.snapshots.route.lock().await;
         (!stack.may_keep_plain_snapshot(route)).then(|| stack.backup_public_keys())
     }
@@ -155,19 +144,14 @@ impl LiveWorld {
         }
     }
 
-    /// Returns the runner for pods that save, read and verify snapshots. Fails unless `with_stack` was
-    /// called.
-    pub(super) fn helper_pod_runner(&self) -> Result<BackupSource<'_>, Failure> {
-        let desired = self.snapshots.desired.as_ref();
-        let desired = desired.ok_or_else(|| {
-            refused("cannot run snapshot pods, because this run was started without a stack configuration")
-        })?;
-        Ok(BackupSource {
+    /// Returns the runner for pods that save, read and verify snapshots.
+    pub(super) fn helper_pod_runner(&self) -> BackupSource<'_> {
+        BackupSource {
             reader: self.reader.clone(),
             writer: self.writer.clone(),
-            desired,
+            desired: &self.desired,
             credentials: None,
-        })
+        }
     }
 
     /// Saves a snapshot of the member `via`, following the run's route.
@@ -202,13 +186,11 @@ impl LiveWorld {
         saved: SavedSnapshot,
         saved_at: Timestamp,
     ) -> Result<Snapshot, Failure> {
-        if let Ok(source) = self.helper_pod_runner() {
-            source.mark_local_snapshot(&saved.path).await?;
-        }
+        self.helper_pod_runner().mark_local_snapshot(&saved.path).await?;
         let location = self.upload_if_required(&saved).await?;
-        if let (Location::Local(_), Ok(source)) = (&location, self.helper_pod_runner()) {
+        if let Location::Local(_) = &location {
             // The run goes on without it, as it does when it cannot store the record in the bucket.
-            drop(Box::pin(record::store_beside(&location, &source.reader, source.desired)).await);
+            drop(Box::pin(record::store_beside(&location, &self.reader, &self.desired)).await);
         }
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
@@ -230,7 +212,7 @@ impl LiveWorld {
         cluster: Id,
         above: i64,
     ) -> Result<OnVolume, Failure> {
-        let pods = self.helper_pod_runner()?;
+        let pods = self.helper_pod_runner();
         let dir = self.dir_for_plain_file(self.snapshot_dir()?).await?;
         let place = self.place_in(&dir);
         let saved_at = self.now();
@@ -256,8 +238,8 @@ impl LiveWorld {
 
     /// Lists the data directories on the first member's volume. That member is running, so there is at least one.
     pub(super) async fn list_first_volume(&self) -> Result<Vec<String>, Failure> {
-        let pods = self.helper_pod_runner()?;
-        let pod = volume_lister_pod(&pods.desired.stack, &self.names);
+        let pods = self.helper_pod_runner();
+        let pod = volume_lister_pod(&self.desired.stack, &self.names);
         let finished = pods.run_pod_to_completion(&pod, Task::List, self.snapshots.idle_timeout);
         let listed = listed_data_dirs(&self.delete_pod_then_run(&pod.key, finished).await?.map_err(refused)?);
         if listed.is_empty() {
@@ -274,7 +256,7 @@ impl LiveWorld {
         key: &ObjectKey,
         work: impl Future<Output = T>,
     ) -> Result<T, Failure> {
-        let pods = self.helper_pod_runner()?;
+        let pods = self.helper_pod_runner();
         let gone = async {
             while matches!(self.reader.object(key).await, Lookup::Found(_)) {
                 pods.end(key).await;
@@ -291,7 +273,7 @@ impl LiveWorld {
     /// Gives the pod the disk space that it needs for this snapshot. If the snapshot's size is not known, the pod's
     /// disk limit allows for a full database, and its disk request is zero.
     pub(super) async fn with_disk_for_snapshot(&self, pod: Object, file: &SnapshotFile) -> Object {
-        let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
+        let stack = &self.desired.stack;
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
             (None, Ok(location)) => self
@@ -315,8 +297,8 @@ impl LiveWorld {
     /// restored by a pod, so we run a drill in a pod. If no pod can fetch the snapshot or the drill fails, we
     /// fetch the file locally and check its SHA-256.
     pub(super) async fn verify_snapshot_readable(&self, file: &SnapshotFile) -> Result<(), Failure> {
-        let pods = self.helper_pod_runner()?;
-        let stack = &pods.desired.stack;
+        let pods = self.helper_pod_runner();
+        let stack = &self.desired.stack;
         if self.names.data_in_pods {
             return self.while_renewing_lock(self.require_readable_keys(file)).await;
         }
@@ -352,13 +334,13 @@ impl LiveWorld {
         pod: &ObjectKey,
         file: &SnapshotFile,
     ) -> Result<(), Failure> {
-        let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
-            (Ok(Location::Local(path)), _) if !snapshot::is_encrypted(&path) => (path, file.sha256.clone()),
-            (Ok(location), Some(desired)) => {
-                let copy = location.fetch_as_planned(&desired.stack, self.snapshot_dir()?, &file.sha256);
+        let (path, sha256) = match Location::named(&file.path) {
+            Ok(Location::Local(path)) if !snapshot::is_encrypted(&path) => (path, file.sha256.clone()),
+            Ok(location) => {
+                let copy = location.fetch_as_planned(&self.desired.stack, self.snapshot_dir()?, &file.sha256);
                 Box::pin(copy).await.map_err(|error| refused(error.with_help()))?
             }
-            _ => (PathBuf::from(&file.path), file.sha256.clone()),
+            Err(_) => (PathBuf::from(&file.path), file.sha256.clone()),
         };
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
         let is_fresh = self.snapshots.fresh.lock().await.take().as_ref() == Some(file);

@@ -75,7 +75,7 @@ impl LiveWorld {
     ///
     /// Returns `pod` with enough disk space for the snapshot that is saved after the fence.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
-        let pods = self.helper_pod_runner()?;
+        let pods = self.helper_pod_runner();
         let source = self.source_cluster()?;
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
@@ -85,7 +85,7 @@ impl LiveWorld {
         let hash = self.while_renewing_lock(common_hash_at(source, saved.revision)).await?;
         // The drill reuses the name of the pod that saves snapshots, so that the next run deletes it if this
         // run is killed.
-        let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
+        let mut drill = with_disk(drill_pod(&self.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = snapshot_pod_key(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
         let proven = pods.run_drill_in_pod(
@@ -94,7 +94,7 @@ impl LiveWorld {
             Some(hash.map_or(0, |_| saved.revision)),
             self.snapshots.idle_timeout,
         );
-        let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
+        let too_large = warn_of_large_values(saved.path.clone(), self.desired.stack.etcd.max_request);
         let (restored, ()) = self.delete_pod_then_run(&drill.key, join(proven, too_large)).await?;
         // The source grows until it is fenced, so the pod gets room for a quarter more.
         let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);

@@ -28,8 +28,8 @@ impl LiveWorld {
         confirmed: Confirmed,
         fallback: Fallback,
     ) -> Result<Option<Stored>, Failure> {
-        let pods = self.helper_pod_runner()?;
-        let stack = &pods.desired.stack;
+        let pods = self.helper_pod_runner();
+        let stack = &self.desired.stack;
         let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
@@ -67,10 +67,9 @@ impl LiveWorld {
             }
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
-                let pods = self.helper_pod_runner()?;
                 let mut detour = self.snapshots.detour.lock().await;
                 self.upload_by_detour(
-                    detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)),
+                    detour.get_or_insert_with(|| Detour::new(&self.desired.stack, fallback)),
                     saved,
                 )
                 .await
@@ -81,7 +80,7 @@ impl LiveWorld {
     /// Uploads the snapshots that were saved while the cluster was down. They stay on this machine if the bucket has
     /// already failed this run, or if `is_cluster_back` is false.
     pub(crate) async fn upload_postponed(&self, is_cluster_back: bool) -> Result<(), Failure> {
-        let stack = &self.helper_pod_runner()?.desired.stack;
+        let stack = &self.desired.stack;
         let mut detour = self.snapshots.detour.lock().await;
         for saved in self.snapshots.postponed.lock().await.drain(..) {
             let detour = detour.get_or_insert_with(|| Detour::new(stack, Fallback::KeepLocal));
@@ -115,7 +114,7 @@ impl LiveWorld {
         detour: &mut Detour,
         saved: &SavedSnapshot,
     ) -> Result<Location, Failure> {
-        let pods = self.helper_pod_runner()?;
+        let pods = self.helper_pod_runner();
         let is_encrypted = self.keys_for_local_snapshots().await.is_some();
         let uploaded = pods.upload(saved, self.snapshots.idle_timeout, detour);
         if let Some(location) = self.delete_pod_then_run(&snapshot_pod_key(&self.names), uploaded).await? {
@@ -144,7 +143,7 @@ impl LiveWorld {
     async fn upload_for_guard(&self, saved: &SavedSnapshot) -> Result<Location, Failure> {
         // Delete the file even if the upload fails, because there is only room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let stored = Box::pin(store::upload(&file, &self.helper_pod_runner()?.desired.stack)).await;
+        let stored = Box::pin(store::upload(&file, &self.desired.stack)).await;
         stored.map_err(|error| {
             refused(message!("the snapshot was not stored: {error}", error = error.message()))
         })
