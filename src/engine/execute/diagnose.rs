@@ -22,13 +22,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns a summary of a member's pod in parentheses, to append to a progress message.
-    pub(super) async fn describe_pod(&mut self, ordinal: usize) -> String {
-        format!(" ({})", self.summarize_pod(ordinal).await)
-    }
-
     /// Describes the condition of a member's pod, or else its phase.
-    async fn summarize_pod(&self, ordinal: usize) -> String {
+    pub(super) async fn summarize_pod(&self, ordinal: usize) -> String {
         let (pod, pvc) = join(self.world.pod(ordinal), self.world.pvc(ordinal)).await;
         if let Lookup::Failed(reason) = pod {
             return format!("the pod cannot be read: {reason}");

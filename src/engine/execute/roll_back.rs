@@ -164,8 +164,8 @@ impl<W: World> Run<'_, W> {
             };
             let Some((ordinal, missing)) = missing else { return Ok(Probe::Done(())) };
             run.unblock_starting_member(ordinal, &mut last_nudge_check).await?;
-            let pod = run.describe_pod(ordinal).await;
-            run.report_waiting_for(format!("{missing}{pod}"));
+            let pod = run.summarize_pod(ordinal).await;
+            run.report_waiting_for(format!("{missing} ({pod})"));
             Ok(if recreated.len() > count_before { Probe::Progress(missing) } else { Probe::NotYet(missing) })
         });
         let PollOutcome::TimedOut(missing) = outcome.await? else { return Ok(None) };

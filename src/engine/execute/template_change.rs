@@ -162,8 +162,8 @@ impl<W: World> Run<'_, W> {
                 return Ok(Probe::Done(Some(ordinal)));
             }
             has_waited = true;
-            let pod = run.describe_pod(ordinal).await;
-            run.report_waiting_for(format!("{} to keep running{pod}", run.names.member(ordinal)));
+            let pod = run.summarize_pod(ordinal).await;
+            run.report_waiting_for(format!("{} to keep running ({pod})", run.names.member(ordinal)));
             Ok(Probe::NotYet(ordinal))
         });
         let outcome = outcome.await?;

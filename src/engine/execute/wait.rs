@@ -37,8 +37,8 @@ impl<W: World> Run<'_, W> {
                 run.unblock_starting_member(ordinal, &mut last_nudge_check).await?;
             }
             run.fail_if_unable_to_start().await?;
-            let pod = run.describe_pod(ordinal).await;
-            run.report_waiting_for(format!("{missing}{pod}"));
+            let pod = run.summarize_pod(ordinal).await;
+            run.report_waiting_for(format!("{missing} ({pod})"));
             Ok(Probe::NotYet((ordinal, missing)))
         });
         let PollOutcome::TimedOut((ordinal, missing)) = holds.await? else { return Ok(()) };
