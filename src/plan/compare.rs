@@ -95,9 +95,7 @@ pub fn compare(context: PlanContext<'_>) -> Comparison {
     }
     // A bad certificate only makes a member unreachable if the member has already loaded it. New pods start after the
     // certificates are issued, and members that await adoption do not use our certificates.
-    let theirs =
-        adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.resolved_intent.adopt);
-    let runs = observed.members != Members::NotRunning && theirs.is_none();
+    let runs = observed.members != Members::NotRunning && context.stateful_set_to_adopt().is_none();
     let has_bad_certificate = result
         .issues
         .iter()
@@ -283,7 +281,9 @@ impl Comparison {
         if !refused.is_empty() {
             return self.blocked.extend(refused);
         }
-        let Some((confidence, after)) = self.dry_run_result(context, object) else { return };
+        let predecessors =
+            adopted.map_or_default(|found| adopt::predecessors(desired, &observed.live, object, found));
+        let Some((confidence, after)) = self.dry_run_result(context, object, &predecessors) else { return };
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
         let mut change = match found {
             None => {
@@ -303,9 +303,9 @@ impl Comparison {
         if let (Some(secret), Some(reason)) = (secret, &issue) {
             change.notes = vec![certificates::describe_issuance(secret, reason)];
         }
-        if let Some(found) = adopted {
+        if adopted.is_some() {
             change.verb = Verb::Adopt;
-            change.adopting = adopt::predecessors(desired, &observed.live, object, found);
+            change.adopting = predecessors;
         }
         if change.verb == Verb::Update && change.fields.is_empty() && issue.is_none() {
             return self.unchanged.push(object.key.clone());
@@ -349,10 +349,8 @@ impl Comparison {
         // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
         let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
         // Members that await adoption do not use our CAs.
-        let theirs =
-            adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.resolved_intent.adopt);
         let is_ca_in_use = context.has_had_running_cluster()
-            && theirs.is_none()
+            && context.stateful_set_to_adopt().is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
             || bootstrap.is_some_and(|bootstrap| bootstrap.pvc_uid.is_some());
         let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(context, secret);

@@ -8,31 +8,25 @@ use crate::{
     plan::{
         Blocked, Code, Confidence, WarningCode,
         model::{admission_help, context::PlanContext},
-        ownership::{adopt, field_owner},
+        ownership::field_owner,
     },
-    value::object::Object,
+    value::{field::takeover::Predecessor, object::Object},
     world::observed::{Conflict, DryRun, FailedRead},
 };
 
 impl Comparison {
     /// Returns the object as the API server would store it, and whether a dry run verified that. If the dry run
-    /// did not succeed, adds any problem to the comparison and returns `None`.
+    /// did not succeed, adds any problem to the comparison and returns `None`. `predecessors` are the managers that
+    /// give up their fields if the object is adopted.
     pub(super) fn dry_run_result(
         &mut self,
         context: PlanContext<'_>,
         object: &Object,
+        predecessors: &[Predecessor],
     ) -> Option<(Confidence, Value)> {
-        let PlanContext { desired, observed, resolved_intent, .. } = context;
+        let PlanContext { observed, resolved_intent, .. } = context;
         let key = &object.key;
         // `status` plans an adoption from ordinary dry runs, which conflict with the managers that give up their fields.
-        let is_adopted = |found: &&Object| {
-            adopt::is_pending(&resolved_intent.adopt, desired, &observed.live, object, found)
-        };
-        let predecessors = observed
-            .live
-            .object(key)
-            .filter(is_adopted)
-            .map_or_default(|found| adopt::predecessors(desired, &observed.live, object, found));
         let is_unresolved = |conflict: &&Conflict| {
             !field_owner::is_taken(&resolved_intent.take, key, conflict)
                 && !predecessors

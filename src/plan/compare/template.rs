@@ -101,21 +101,19 @@ fn template_after_removals(removals: &[Removal], live: &Object, mut stored: Valu
 /// keeps an empty struct such as `securityContext`.
 fn simulate_json_patch_remove(body: &mut Value, pointer: &str) -> Option<()> {
     let (parent, name) = pointer.rsplit_once('/')?;
-    let container = body.pointer_mut(parent)?;
-    match container {
-        Value::Object(fields) => drop(fields.remove(&name.replace("~1", "/").replace("~0", "~"))?),
+    let is_map = parent.rsplit('/').next().is_some_and(|table| MAPS.contains(&table));
+    let is_left_out = match body.pointer_mut(parent)? {
+        Value::Object(fields) => {
+            fields.remove(&name.replace("~1", "/").replace("~0", "~"))?;
+            is_map && fields.is_empty()
+        }
         Value::Array(items) => {
             let index: usize = name.parse().ok()?;
             items.get(index)?;
             items.remove(index);
+            items.is_empty()
         }
         _ => return None,
-    }
-    let is_map = parent.rsplit('/').next().is_some_and(|table| MAPS.contains(&table));
-    let is_left_out = match container {
-        Value::Object(fields) => is_map && fields.is_empty(),
-        Value::Array(items) => items.is_empty(),
-        _ => false,
     };
     if is_left_out { simulate_json_patch_remove(body, parent) } else { Some(()) }
 }

@@ -161,6 +161,13 @@ pub fn other_owners(object: &Object, path: &Path) -> Vec<Owner> {
     owners.filter(|owner| owner.fields.contains(path)).collect()
 }
 
+/// Returns the paths in `owners` that `owned` names, each with the entry of its manager.
+pub fn paths_named_by<'a>(owners: &'a [Owner], owned: &Owned) -> impl Iterator<Item = (&'a Owner, &'a Path)> {
+    let entries = owners.iter().filter(move |owner| owner.manager == owned.manager);
+    let paths = entries.flat_map(|owner| owner.fields.iter().map(move |path| (owner, path)));
+    paths.filter(move |(_, path)| path.is_shown_as(&owned.field))
+}
+
 /// Returns true if the StatefulSet was scaled to zero through the `scale` subresource. A Scale object omits the replica
 /// count if it is zero. That leaves `spec.replicas` without a field manager.
 pub fn was_scaled_to_zero(stateful_set: &Object) -> bool {

@@ -1,11 +1,12 @@
 //! What the user can do about a blocked plan.
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::value::message::{Message, message};
 
 /// The help for a blocker. JSON and saved plans hold it as one text.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Deserialize)]
+#[serde(from = "Message")]
 pub struct Help {
     /// What is always safe to do.
     pub advice: Message,
@@ -86,11 +87,5 @@ impl Eq for Help {}
 impl Serialize for Help {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.message().serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for Help {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Message::deserialize(deserializer).map(Help::from)
     }
 }

@@ -123,9 +123,9 @@ impl Sides<'_> {
                 difference.after.is_none() && difference.before.as_ref().is_some_and(theirs);
             return if removes_foreign_field { ChangeSource::Other } else { ChangeSource::Stack };
         }
-        let (owned, part) = match (&difference.after, &difference.before) {
-            (Some(part), _) => (after, part),
-            (None, Some(part)) => (before, part),
+        let (body, owned, part) = match (&difference.after, &difference.before) {
+            (Some(part), _) => (self.after, after, part),
+            (None, Some(part)) => (self.before, before, part),
             (None, None) => return ChangeSource::Stack,
         };
         let was_ours =
@@ -136,16 +136,11 @@ impl Sides<'_> {
             ChangeSource::Other
         } else if was_ours() {
             ChangeSource::Stack
-        } else if self.defaults.is_default(self.kind, self.body_with_field(difference), part) {
+        } else if self.defaults.is_default(self.kind, body, part) {
             ChangeSource::Default
         } else {
             ChangeSource::Admission
         }
-    }
-
-    /// Returns the version of the object that contains the field: `after`, unless the field is removed.
-    fn body_with_field(&self, difference: &Difference) -> &Value {
-        if difference.after.is_some() { self.after } else { self.before }
     }
 }
 

@@ -2,14 +2,16 @@
 //!
 //! The codes are internal. JSON and saved plans hold only the messages.
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::value::message::Message;
 
 /// Something that a reviewer should know about, but that does not block the plan.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
 pub struct Warning {
     /// What the warning is about. Use it to find a warning, never the message.
+    #[serde(skip, default = "code_of_saved_warning")]
     pub code: WarningCode,
     /// The text for the user.
     pub message: Message,
@@ -22,16 +24,8 @@ impl WarningCode {
     }
 }
 
-impl Serialize for Warning {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.message.serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for Warning {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Message::deserialize(deserializer).map(|message| WarningCode::Saved.warning(message))
-    }
+fn code_of_saved_warning() -> WarningCode {
+    WarningCode::Saved
 }
 
 /// Puts the most serious warnings first. Warnings of the same rank keep their order.

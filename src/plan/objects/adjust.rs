@@ -8,7 +8,7 @@ use super::{holds, limit_ranges, plaintext_stage, quantities, size::with_live_si
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
     plan::{
-        model::facts::{certificate_in, other_owners, running_version},
+        model::facts::{certificate_in, other_owners, paths_named_by, running_version},
         trust::revocation,
     },
     value::{
@@ -143,11 +143,9 @@ fn yield_to_foreign_argo_annotations(object: &mut Object, live: &Object) {
 
 /// Removes the fields that `ownership.tolerate` leaves to other managers, if those managers currently own them.
 fn remove_tolerated_fields(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
-    let owners = LazyCell::new(|| field::owners(&live.body));
+    let owners = LazyCell::new(|| field::owners_where(&live.body, |owner| !owner.is_us()));
     for tolerated in tolerate.iter().filter(|tolerated| tolerated.is_of(&object.key)) {
-        let owner = owners.iter().filter(|owner| owner.manager == tolerated.manager && !owner.is_us());
-        let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&tolerated.field));
-        if let Some(path) = path {
+        if let Some((_, path)) = paths_named_by(&owners, tolerated).next() {
             path.remove(&mut object.body);
         }
     }
@@ -162,10 +160,8 @@ pub fn fields_left_to_others(desired: &Desired, live: &Object) -> Vec<Owned> {
     };
     let owners = field::owners_where(&live.body, |owner| !owner.is_us());
     let is_left = |tolerated: &&Owned| {
-        let owner = owners.iter().filter(|owner| owner.manager == tolerated.manager);
-        let mut paths =
-            owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&tolerated.field));
-        tolerated.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
+        tolerated.is_of(&live.key)
+            && paths_named_by(&owners, tolerated).any(|(_, path)| path.get(&wanted.body).is_some())
     };
     desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
 }

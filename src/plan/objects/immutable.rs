@@ -56,6 +56,13 @@ pub struct Unchangeable {
     pub fallback: UpdateFallback,
 }
 
+impl Unchangeable {
+    fn needing_recreation(path: &str, before: Option<&Value>, after: Option<&Value>) -> Self {
+        let fallback = UpdateFallback::Recreate;
+        Unchangeable { path: path.to_owned(), before: before.cloned(), after: after.cloned(), fallback }
+    }
+}
+
 const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, UpdateFallback); 4] = [
     ("volumeClaimTemplates", UpdateFallback::AroundPods),
     ("podManagementPolicy", UpdateFallback::AroundPods),
@@ -212,47 +219,30 @@ pub fn is_headless(service: &Object) -> bool {
 /// Detects a Service that is headless but should not be, or the reverse. A dry run misses the first case,
 /// because omitting `clusterIP` from an apply leaves it unchanged.
 fn headless_service_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
-    let address = |object: &Object| object.body.pointer("/spec/clusterIP").cloned();
+    let before = live.body.pointer("/spec/clusterIP");
+    let after = wanted.body.pointer("/spec/clusterIP");
     let is_external_name = live.body.pointer("/spec/type") == Some(&json!("ExternalName"));
-    (is_headless(wanted) != is_headless(live) && !is_external_name).then(|| Unchangeable {
-        path: "spec.clusterIP".to_owned(),
-        before: address(live),
-        after: address(wanted),
-        fallback: UpdateFallback::Recreate,
-    })
+    (is_headless(wanted) != is_headless(live) && !is_external_name)
+        .then(|| Unchangeable::needing_recreation("spec.clusterIP", before, after))
 }
 
 fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
-    let before = Some(live.body.get("type")?.clone());
-    let after = Some(wanted.body.get("type")?.clone());
-    (before != after).then(|| Unchangeable {
-        path: "type".to_owned(),
-        before,
-        after,
-        fallback: UpdateFallback::Recreate,
-    })
+    let before = live.body.get("type")?;
+    let after = wanted.body.get("type")?;
+    (before != after).then(|| Unchangeable::needing_recreation("type", Some(before), Some(after)))
 }
 
 /// Reports a Secret with `immutable: true`. Changing its data or that flag requires recreating the Secret.
 /// <https://kubernetes.io/docs/concepts/configuration/secret/#secret-immutable>
 pub fn immutable_secret_change(live: &Object) -> Option<Unchangeable> {
     let frozen = live.body.get("immutable").filter(|frozen| **frozen == json!(true))?;
-    let before = Some(frozen.clone());
-    Some(Unchangeable {
-        path: "immutable".to_owned(),
-        before,
-        after: None,
-        fallback: UpdateFallback::Recreate,
-    })
+    Some(Unchangeable::needing_recreation("immutable", Some(frozen), None))
 }
 
 /// Copies the live values of a StatefulSet's immutable fields into `object`, so that the API server accepts it.
-/// Even an equivalent value, such as `8Gi` for `8192Mi`, is replaced. Other kinds are returned unchanged.
+/// Even an equivalent value, such as `8Gi` for `8192Mi`, is replaced.
 pub fn with_live_immutable_fields(object: &Object, live: &Object) -> Object {
     let mut adjusted = object.clone();
-    if object.key.kind != Kind::StatefulSet {
-        return adjusted;
-    }
     for (field, _) in IMMUTABLE_STATEFUL_SET_FIELDS {
         let part = |object: &Object| object.body.pointer(&format!("/spec/{field}")).cloned();
         // `volumeClaimTemplates` is an atomic list. If another manager owns it, even omitting a server-populated

@@ -9,10 +9,13 @@ use crate::{
     desired::CERTIFICATE_KEYS,
     plan::{
         Action, Blocked, Code, Contested, Draft, Fact,
-        model::{context::PlanContext, facts::other_owners},
+        model::{
+            context::PlanContext,
+            facts::{other_owners, paths_named_by},
+        },
     },
     value::{
-        field::{self, Owned, Owner, Path},
+        field::{self, Owned, Path},
         message::Message,
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
     },
@@ -23,11 +26,7 @@ use crate::{
 pub fn fields_to_take(live: &Live, resolved_intent: &ResolvedIntent, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
     let owners = found.map_or_default(|live| field::owners(&live.body));
-    let is_still_owned = |take: &&Owned| {
-        let owner = |owner: &&Owner| owner.manager == take.manager;
-        let owns_field = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
-        owners.iter().filter(owner).any(owns_field)
-    };
+    let is_still_owned = |take: &&Owned| paths_named_by(&owners, take).next().is_some();
     let take = resolved_intent.take.iter().filter(|take| take.is_of(key)).filter(is_still_owned);
     take.map(|take| Conflict { field: take.field.clone(), manager: take.manager.clone() }).collect()
 }
@@ -92,14 +91,12 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let wanted = Some(wanted);
     let Conflict { field, manager } = conflict;
     let owners = live.map_or_default(|live| field::owners(&live.body));
-    let shown = |path: &&Path| path.is_shown_as(field);
-    let found = owners.iter().filter(|owner| owner.manager == *manager);
-    let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
+    let take =
+        Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
+    let found = paths_named_by(&owners, &take).next();
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
     let value = |object: Option<&Object>| Some(describe_value(&part(object)?, field));
     let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.describe());
-    let take =
-        Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
         // The replica count can conflict even if it already has the desired value, because an intermediate
         // step changes it.

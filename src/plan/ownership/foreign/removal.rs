@@ -60,18 +60,10 @@ pub fn check_removal(
     if !whole.removable {
         return refuse("cannot be removed with `--take`", "remove it with kubectl".to_owned());
     }
-    match other_managers(live, &request.field)
-        .find(|other| !all_requests.contains(&Owned { manager: other.clone(), ..request.clone() }))
-    {
-        None => Ok(()),
-        Some(other) => {
-            let also = Owned { manager: other.clone(), ..request.clone() };
-            refuse(
-                &format!("is also set by {other}"),
-                format!("take it from both: add {}", also.to_take_flag()),
-            )
-        }
-    }
+    let mut others = other_managers(live, &request.field).map(|manager| Owned { manager, ..request.clone() });
+    let Some(also) = others.find(|other| !all_requests.contains(other)) else { return Ok(()) };
+    let help = format!("take it from both: add {}", also.to_take_flag());
+    refuse(&format!("is also set by {}", also.manager), help)
 }
 
 /// Returns the other managers that own a field or any part of it.
