@@ -237,12 +237,7 @@ pub(super) fn add_warning(plan: &mut Draft, desired: &Desired, live: &Live, rost
 }
 
 /// Returns the only member that is down, if an unfinished run has deleted its pod and the new pod shows no errors.
-pub(super) fn restarting_member<'a>(
-    desired: &Desired,
-    live: &Live,
-    roster: &'a Roster<'_>,
-    now: Timestamp,
-) -> Option<&'a str> {
+pub(super) fn restarting_member<'a>(live: &Live, roster: &'a Roster<'_>, now: Timestamp) -> Option<&'a str> {
     let run = live.journal.found().and_then(Journal::unfinished)?;
     let is_down = |member: &&MemberFacts<'_>| member.record.is_some() && member.response().is_none();
     let down = Vec::from_iter(roster.members().filter(is_down));
@@ -261,10 +256,7 @@ pub(super) fn restarting_member<'a>(
                 && pod.restarts == 0
                 && !pod.was_ready()
         }
-        None => {
-            let replicas = live.object(&desired.names.stateful_set()).and_then(|set| set.replicas());
-            member.refusal.is_none() && Some(member.ordinal) < replicas && is_recent(run.started_at)
-        }
+        None => member.is_pod_wanted && member.refusal.is_none() && is_recent(run.started_at),
     };
     let has_fault = member.not_ready_node().is_some() || member.certain_cause().is_some();
     let only_restarts = run.resolved_intent.replace.is_empty() && run.resolved_intent.restore.is_none();

@@ -51,6 +51,8 @@ pub struct MemberFacts<'a> {
     pub status: Option<&'a Result<Status, String>>,
     /// The member's pod.
     pub pod: Option<&'a Pod>,
+    /// Whether the StatefulSet has a replica at this ordinal, and so creates the pod if it is missing.
+    pub is_pod_wanted: bool,
     /// Why the API server refuses to create the member's pod. Only set if the pod is missing and the StatefulSet wants
     /// it.
     pub refusal: Option<&'a str>,
@@ -82,13 +84,15 @@ impl<'a> Roster<'a> {
             let url = names.peer_url(ordinal);
             let mut listed = etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.membership.members);
             let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_pvc);
+            let is_pod_wanted = ordinal < replicas;
             let rejection = observed.dry_runs.get(&names.pod(ordinal)).and_then(DryRun::rejection);
             let member = MemberFacts {
                 ordinal,
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
                 status: etcd_state.and_then(|etcd_state| etcd_state.statuses.get(&name)),
                 pod,
-                refusal: if pod.is_none() && ordinal < replicas { rejection } else { None },
+                is_pod_wanted,
+                refusal: if pod.is_none() && is_pod_wanted { rejection } else { None },
                 node: live
                     .nodes
                     .found()

@@ -38,10 +38,10 @@ pub fn revert_if_member_cannot_start(context: PlanContext<'_>, plain_plan: &Plan
 
 /// Advises waiting if a plan is blocked only because an unfinished run has just restarted a member.
 pub fn wait_for_restarting_member(
-    PlanContext { desired, observed, roster, now, .. }: PlanContext<'_>,
+    PlanContext { observed, roster, now, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Remedy> {
-    let name = restarting_member(desired, &observed.live, roster, now)?;
+    let name = restarting_member(&observed.live, roster, now)?;
     let what = format!(
         "wait until the pod of {name} is Ready, and then apply again. It is restarting for the unfinished run"
     );

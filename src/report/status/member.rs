@@ -22,24 +22,21 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let ours = roster.members().filter(|facts| {
         facts.pod.is_some() || facts.refusal.is_some() || roster.entry_by_url_or_name(facts).is_some()
     });
-    let status_of = |facts: &MemberFacts<'_>| MemberStatus {
-        cause: roster.cause_to_display(facts),
-        ..member_status(roster.etcd_state, facts, roster.entry_by_url_or_name(facts), stateful_set)
+    let is_unreachable = roster.seems_healthy_but_unreachable();
+    let status_of = |facts: &MemberFacts<'_>| {
+        let mut status = member_status(roster, facts, roster.entry_by_url_or_name(facts), stateful_set);
+        status.cause = roster.cause_to_display(facts);
+        if is_unreachable && facts.query_error_if_otherwise_healthy().is_some() {
+            status.healthy = None;
+        }
+        status
     };
     let mut all: Vec<MemberStatus> = ours.map(status_of).collect();
-    if roster.seems_healthy_but_unreachable() {
-        let is_unreached = |name: &str| {
-            roster
-                .members()
-                .any(|facts| facts.name == name && facts.query_error_if_otherwise_healthy().is_some())
-        };
-        all.iter_mut().filter(|member| is_unreached(&member.name)).for_each(|member| member.healthy = None);
-    }
     for other in roster.unknown() {
         if all.iter().all(|status| status.name != other.name) {
             // A member has no name in etcd until it first starts.
             let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
-            all.push(member_status(roster.etcd_state, &MemberFacts::named(&name), Some(other), None));
+            all.push(member_status(roster, &MemberFacts::named(&name), Some(other), None));
         }
     }
     all.sort_by(|status, other| status.name.cmp(&other.name));
@@ -47,20 +44,19 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
 }
 
 fn member_status(
-    etcd_state: Option<&EtcdState>,
+    roster: &Roster<'_>,
     facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     stateful_set: Option<&Object>,
 ) -> MemberStatus {
+    let etcd_state = roster.etcd_state;
     let status = facts.response();
     let leads = |member: &Member| etcd_state.and_then(EtcdState::leader) == Some(member.id);
-    // Whether the StatefulSet would recreate this member's pod.
-    let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
     let problem = match facts.condition() {
         // Only its peers can tell whether a member still runs on such a node.
         Some(Condition::OnNotReadyNode { is_deleted: false, .. }) if etcd_state.is_none() => None,
         Some(condition) => Some(condition.to_string()),
-        None => describe_unexplained_problem(etcd_state, facts, listed, will_be_recreated),
+        None => describe_unexplained_problem(etcd_state, facts, listed),
     };
     MemberStatus {
         name: facts.name.clone(),
@@ -84,9 +80,7 @@ fn member_status(
         restarts: facts.pod.map(|pod| pod.restarts),
         killed_for_memory: facts.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
-        performance: etcd_state.and_then(|etcd_state| {
-            Some(etcd_state.metrics.get(&facts.name)?.as_ref().ok()?.performance.clone())
-        }),
+        performance: roster.metrics(facts).map(|metrics| metrics.performance.clone()),
     }
 }
 
@@ -95,7 +89,6 @@ fn describe_unexplained_problem(
     etcd_state: Option<&EtcdState>,
     facts: &MemberFacts<'_>,
     listed: Option<&Member>,
-    will_be_recreated: bool,
 ) -> Option<String> {
     let Some(etcd_state) = etcd_state else {
         return facts
@@ -107,7 +100,7 @@ fn describe_unexplained_problem(
     let problem = member_problem(etcd_state, member, &facts.name)?;
     Some(match facts.query_error_if_otherwise_healthy() {
         Some(reason) => format!("does not answer this tool, although its pod is Ready: {reason}"),
-        None if facts.pod.is_none() && will_be_recreated => {
+        None if facts.pod.is_none() && facts.is_pod_wanted => {
             "has no pod; the StatefulSet has not created one yet".to_owned()
         }
         None => problem.to_string(),
