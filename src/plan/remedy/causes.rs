@@ -37,13 +37,14 @@ use crate::{
 pub fn delete_stranded_pvcs(context: PlanContext<'_>) -> Option<Advice> {
     let stranded: Vec<&MemberFacts<'_>> =
         context.roster.members().filter(|member| member.is_volume_unreachable()).collect();
-    let step = delete(
-        context,
-        "pvc",
-        &pvc_names_of(stranded.iter().copied()),
-        "deletes the data on that volume, even though it may have the latest writes",
-    )?;
+    let step = discard_volumes(context, &stranded)?;
     Some(only_if_volumes_stay_unreachable(&stranded, step.into()))
+}
+
+/// Advises deleting the PVCs of these members, with no condition. Returns `None` if they have no PVCs.
+pub fn discard_volumes(context: PlanContext<'_>, members: &[&MemberFacts<'_>]) -> Option<Remedy> {
+    let purpose = "deletes the data on that volume, even though it may have the latest writes";
+    delete(context, "pvc", &pvc_names_of(members.iter().copied()), purpose)
 }
 
 /// Turns `advice`, which discards the stranded members' volumes, into a last resort. The volumes might become reachable

@@ -9,9 +9,7 @@
 
 use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, last_copy::RETAIN_PATCH};
 use crate::{
-    plan::{
-        Code, Intent, Restore, data::backup_choice, members::cluster_health, model::context::PlanContext,
-    },
+    plan::{Code, Intent, data::backup_choice, members::cluster_health, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -113,7 +111,7 @@ fn plan_fallback_for_lost_volumes(
     context: PlanContext<'_>,
     mismatched: &[&MemberFacts<'_>],
 ) -> (PlannedAdvice, String) {
-    let (intent, what) = if context.roster.has_quorum() {
+    if context.roster.has_quorum() {
         let replace = mismatched
             .iter()
             .map(|member| member.name.clone())
@@ -125,15 +123,15 @@ fn plan_fallback_for_lost_volumes(
             "rebuilds {} from the other members, and deletes the PVC{space}",
             member_names(mismatched).join(" and ")
         );
-        (Intent { replace, maintain, ..Intent::default() }, what)
+        let intent = Intent { replace, maintain, ..Intent::default() };
+        (PlannedAdvice::plan_with_needed_flags(context, intent), what)
     } else {
         let what = format!(
             "recovers the cluster from the members that still have their original volumes{}",
             choices::missing_writes_caveat(context)
         );
-        (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
-    };
-    (PlannedAdvice::plan_with_needed_flags(context, intent), what)
+        (PlannedAdvice::plan_recovery(context), what)
+    }
 }
 
 /// Describes the fallback for lost volumes. A replacement deletes the PVCs, so the text first says how to retain their

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use super::{
     Advice, Remedy, advise_replacing,
-    causes::{delete, kubectl_remedy},
+    causes::{discard_volumes, kubectl_remedy},
     new_pods::suggest_recreating_pods,
 };
 use crate::{
@@ -145,12 +145,7 @@ fn advise_rescheduling_on_volume_node(
             return Some(Remedy::ByHand { what }.into());
         }
         _ if roster.has_quorum() => replace(),
-        _ => delete(
-            context,
-            "pvc",
-            &[&member.pvc?.name],
-            "deletes the data on that volume, even though it may have the latest writes",
-        )?,
+        _ => discard_volumes(context, &[member])?,
     };
     Some(Advice::with_manual_last_resort(what, "that node is gone for good", step))
 }

@@ -89,7 +89,6 @@ pub fn recreate_pod_without_routes(
         !desired.names.data_in_pods
             && member.pvc.is_some()
             && member.recorded_pvc_problem().is_none()
-            && !member.is_pvc_terminating()
             && member.pod.is_some_and(|pod| !pod.terminating && !pod.mounts_no_pvc && pod.foreign.is_none())
     };
     let member = roster

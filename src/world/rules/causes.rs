@@ -120,13 +120,8 @@ impl Cause {
 
     /// Whether the pod's status has the same explanation. Both take their explanations from the constants in `crash_log`.
     pub(crate) fn is_shown_by(&self, problem: &PodProblem) -> bool {
-        let explanation = match self {
-            Cause::OsError(os_error) => os_error.explanation_text(),
-            Cause::Exited(meaning) => meaning,
-            Cause::OtherCluster => crash_log::OTHER_CLUSTER,
-            _ => return false,
-        };
-        problem.meaning() == Some(explanation)
+        matches!(self, Cause::OsError(_) | Cause::Exited(_) | Cause::OtherCluster)
+            && problem.meaning().is_some_and(|meaning| self.to_string() == meaning)
     }
 
     /// Describes the cause, prefixed with "likely:" if it is uncertain.
