@@ -388,7 +388,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         against: plan.against.clone(),
         failed_reads,
     };
-    findings::add(&mut status, plan, desired, observed, now);
+    findings::add(&mut status, plan, desired, observed, &roster, now);
     status
 }
 

@@ -15,10 +15,17 @@ use crate::{
     world::{observed::Observed, roster::Roster},
 };
 
-pub fn add(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) {
+pub fn add(
+    status: &mut ClusterStatus,
+    plan: &Plan,
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    now: Timestamp,
+) {
     add_data_findings(status, plan, desired, observed);
-    add_member_findings(status, desired, observed, now);
-    add_auxiliary_findings(status, desired, observed, now);
+    add_member_findings(status, desired, observed, roster, now);
+    add_auxiliary_findings(status, desired, observed, roster, now);
 }
 
 /// Reports data that is lost, being deleted or out of date.
@@ -53,9 +60,14 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
 }
 
 /// Reports members that are degraded, reject some clients, or would not survive a drain.
-fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
+fn add_member_findings(
+    status: &mut ClusterStatus,
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    now: Timestamp,
+) {
     let live = &observed.live;
-    let roster = Roster::of(&desired.names, observed);
     status.add_attention(plan::describe_unfinished_adoption(desired, live));
     status.add_attention(restarts::warnings(live, now));
     status.add_notes(restarts::notes(live, now));
@@ -63,16 +75,16 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     let evictions = plan::eviction::check(desired, observed);
     status.add_notes(evictions.describe_unchecked());
     status.add_attention(evictions.obstacles);
-    status.add_attention(clients::unknown_user_warnings(desired, &roster));
+    status.add_attention(clients::unknown_user_warnings(desired, roster));
     status.add_attention(plan::server_name::describe_running(desired, observed));
-    status.add_attention(clients::resized_pod_warnings(desired, live, &roster));
-    status.add_attention(disks::disk_warnings(desired, &roster));
+    status.add_attention(clients::resized_pod_warnings(desired, live, roster));
+    status.add_attention(disks::disk_warnings(desired, roster));
     status.add_attention(plan::revocation::describe_missing_list(desired, live));
     status.add_attention(plan::revocation::describe_unenforced(desired, live));
     status.add_notes(plan::revocation::describe_unrecorded_revoked_clients(desired, live, now));
     status.add_notes(rejected::notes(desired, live));
     status.add_notes(defragmentations::note(desired, observed, now));
-    status.add_notes(zones::note(live, &roster));
+    status.add_notes(zones::note(live, roster));
     status.add_notes(plan::applications::notes(desired, live).into_iter().map(|warning| warning.message));
     status.add_notes(plan::applications::disabled_gateway_note(desired, live));
     // Before a cluster is recorded, `apply` replaces the first member's PVC without `--replace`.
@@ -86,9 +98,9 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
         desired,
         staying.filter_map(|member| Some((member.ordinal, member.pvc?))),
     ));
-    super::expansions::add(status, desired, &roster);
-    differences::add(status, &roster);
-    slowness::add(status, &roster, &desired.stack, now);
+    super::expansions::add(status, desired, roster);
+    differences::add(status, roster);
+    slowness::add(status, roster, &desired.stack, now);
 }
 
 /// Reports on application Secrets, backups, scheduled jobs, the guard and monitoring.
@@ -96,6 +108,7 @@ fn add_auxiliary_findings(
     status: &mut ClusterStatus,
     desired: &Desired,
     observed: &Observed,
+    roster: &Roster<'_>,
     now: Timestamp,
 ) {
     let live = &observed.live;
@@ -124,7 +137,7 @@ fn add_auxiliary_findings(
         plan::recovery::describe_missing_record(journal.record_upload.as_ref()?, status.last_backup)
     }));
     status.add_attention(plan::guard_notices(desired, live, now).into_iter().map(|warning| warning.message));
-    guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
+    guard::add(status, desired, live, &roster.unreached_by_guard(live, now));
     status.add_notes(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
         schedule::add(status, desired, live, now);

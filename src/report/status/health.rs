@@ -22,12 +22,13 @@ pub fn state(
     healthy_voters: usize,
 ) -> State {
     let is_explained = unexplained_pvcs(desired, observed).is_empty();
+    let is_not_created = plan.failed_reads.is_empty() && has_no_known_cluster(desired, observed);
     let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
     match roster.etcd_state {
         Some(etcd_state) if !has_fault && healthy_voters == etcd_state.membership.voters() => State::Healthy,
         Some(_) if !has_fault && roster.seems_healthy_but_unreachable() => State::Unknown,
         Some(_) => State::Unhealthy,
-        None if is_explained && is_cluster_not_created(plan, desired, observed) => State::Absent,
+        None if is_explained && is_not_created => State::Absent,
         None if is_explained && is_hibernating => State::Hibernating,
         None if has_fault => State::Unhealthy,
         None => State::Unknown,
@@ -38,12 +39,6 @@ pub fn state(
 pub fn describe_unexplained_pvcs(desired: &Desired, observed: &Observed) -> Option<String> {
     let pvcs = unexplained_pvcs(desired, observed).join(", ");
     (!pvcs.is_empty()).then(|| format!("no cluster is recorded, but {pvcs} may have data"))
-}
-
-/// Whether the cluster has not been created yet. Returns false if any read failed. The caller must also check for
-/// unexplained PVCs.
-fn is_cluster_not_created(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
-    plan.failed_reads.is_empty() && has_no_known_cluster(desired, observed)
 }
 
 /// Whether there is neither a StatefulSet, nor a running member, nor a cluster record or its data.
