@@ -8,7 +8,7 @@ use crate::{
         etcd,
         tunnel::{self, Operator},
     },
-    desired::{COPY_PORT, with_disk},
+    desired::COPY_PORT,
     value::{
         key::Key,
         member::DataHash,
@@ -31,7 +31,8 @@ impl RestoredState {
 }
 
 impl BackupSource<'_> {
-    /// Creates `pod`, restores the snapshot in it, and reads all the data. The pod is deleted afterwards.
+    /// Creates `pod`, restores the snapshot in it, and reads all the data. The pod must already request enough disk, and
+    /// is deleted afterwards. `unsent` is the snapshot to send to the pod, or `None` if the pod fetches it itself.
     ///
     /// The data is hashed up to `revision`, or up to the latest revision if that is `None`. `time` is the timeout for
     /// each stage. It does not apply to sending the snapshot.
@@ -39,20 +40,6 @@ impl BackupSource<'_> {
     /// # Errors
     ///
     /// Returns [`Error::Bad`] if the snapshot is unusable.
-    pub(super) async fn drill(
-        &self,
-        pod: &Object,
-        path: &Path,
-        revision: Option<i64>,
-        time: Duration,
-    ) -> Result<RestoredState, Error> {
-        let in_file = |reason| snapshot::Error::File { path: path.to_owned(), reason };
-        let bytes = path.metadata().map_err(in_file)?.len();
-        self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(path), revision, time).await
-    }
-
-    /// Runs a drill in `pod`, which must already request enough disk. `unsent` is the snapshot to send to the pod, or
-    /// `None` if the pod fetches the snapshot itself.
     pub(crate) async fn run_drill_in_pod(
         &self,
         pod: &Object,

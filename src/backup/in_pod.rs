@@ -63,10 +63,7 @@ pub async fn save(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<Backup, BackupFailure> {
-    let backup = match confirmed {
-        Confirmed::ByQuorum => members.save(place, now).await?,
-        Confirmed::No => members.save_without_quorum(place, now).await?,
-    };
+    let backup = members.save(confirmed, place, now).await?;
     let linked = fs::hard_link(&backup.saved.path, Path::new(SHARED).join(SNAPSHOT));
     linked
         .and_then(|()| fs::write(handover_path(), serde_json::to_vec(&backup)?))

@@ -219,7 +219,13 @@ impl<'a> Work<'a> {
             FileLifetime::Temporary => None,
         };
         let pod = self.drill_pod();
-        let restored = self.source.drill(&pod, path, revision, self.time).await;
+        let restored = match path.metadata() {
+            Ok(file) => {
+                let pod = with_disk(pod, file.len());
+                self.source.run_drill_in_pod(&pod, Some(path), revision, self.time).await
+            }
+            Err(reason) => Err(Error::Snapshot(snapshot::Error::File { path: path.to_owned(), reason })),
+        };
         let kept = self.unproven.take();
         restored.map_err(|error| BackupFailure::NotProven(error, kept))
     }

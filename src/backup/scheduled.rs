@@ -38,14 +38,27 @@ pub struct Members<'a> {
 }
 
 impl Members<'_> {
-    /// Saves a snapshot of a healthy follower, or of the leader if there is none.
+    /// Saves a snapshot of a healthy follower, or of the leader if there is none. With [`Confirmed::No`], uses the
+    /// first member, healthy or not.
     ///
     /// # Errors
     ///
-    /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
-    pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
-        let (client, member) = self.choose_snapshot_member().await?;
-        Ok(Backup::save_from_member(&client, member, Confirmed::ByQuorum, place, now).await?)
+    /// Fails if no member can send a snapshot or the file cannot be written. No partial file is left behind.
+    pub async fn save(
+        &self,
+        confirmed: Confirmed,
+        place: Place<'_>,
+        now: Timestamp,
+    ) -> Result<Backup, Error> {
+        let (client, member) = match confirmed {
+            Confirmed::ByQuorum => self.choose_snapshot_member().await?,
+            Confirmed::No => {
+                let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
+                let client = self.member_client(url).map_err(|error| Error::Nobody(error.to_string()))?;
+                (client, member_name(url))
+            }
+        };
+        Ok(Backup::save_from_member(&client, member, confirmed, place, now).await?)
     }
 
     /// Waits until this pod can reach a healthy member. A NetworkPolicy may take a while to admit a new pod.
@@ -105,17 +118,6 @@ impl Members<'_> {
         pick_sender(&damage::compare(&responders, voters.len()).blame(&alarms, |_| true))
     }
 
-    /// Saves a snapshot of the first member, without requiring a quorum.
-    pub(super) async fn save_without_quorum(
-        &self,
-        place: Place<'_>,
-        now: Timestamp,
-    ) -> Result<Backup, Error> {
-        let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
-        let client = self.member_client(url).map_err(no_sender_error)?;
-        Ok(Backup::save_from_member(&client, member_name(url), Confirmed::No, place, now).await?)
-    }
-
     /// Returns the revision and hash of the restored etcd in this pod, which serves under a member's host name.
     ///
     /// # Errors
@@ -159,10 +161,6 @@ pub(crate) fn read_certificate(dir: &Path) -> Result<Credentials, String> {
 
 fn member_name(url: &Uri) -> String {
     url.host().and_then(|host| host.split('.').next()).unwrap_or_default().to_owned()
-}
-
-fn no_sender_error(error: etcd::Error) -> Error {
-    Error::Nobody(error.to_string())
 }
 
 fn failed_attempt(error: etcd::Error) -> FailedAttempt {

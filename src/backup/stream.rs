@@ -156,19 +156,20 @@ impl<'a> Streamer<'a> {
     }
 
     async fn run_upload_loop(&self) -> ! {
-        let mut failure = None;
+        let mut is_failing = false;
         loop {
             match self.upload_next().await {
-                Ok(true) if failure.take().is_some() => {
-                    (self.say)("Segments are being uploaded to the bucket again")
+                Ok(true) if is_failing => {
+                    (self.say)("Segments are being uploaded to the bucket again");
+                    is_failing = false;
                 }
                 Ok(true) => {}
                 Ok(false) => self.segment_closed.notified().await,
                 Err(error) => {
-                    let text = format!("Segments are kept on disk until they can be uploaded: {error}");
-                    if failure.replace(text).is_none() {
-                        (self.say)(failure.as_deref().unwrap_or_default());
+                    if !is_failing {
+                        (self.say)(&format!("Segments are kept on disk until they can be uploaded: {error}"));
                     }
+                    is_failing = true;
                     sleep(SECOND).await;
                 }
             }
