@@ -139,7 +139,7 @@ impl GitHub {
             ("x-github-api-version", HeaderValue::from_static("2022-11-28")),
         ];
         headers.extend(token.map(|token| ("authorization", token.bearer_header_value())));
-        let http = Http::new(api, &headers, retry_budget)?;
+        let http = Http::new(api, &headers, is_last_page, retry_budget)?;
         let repository = format!("{}/repos/{repository}", api.trim_end_matches('/'));
         Ok(GitHub { http, graphql: graphql.trim_end_matches('/').to_owned(), repository, number })
     }
@@ -155,10 +155,8 @@ impl GitHub {
     /// Returns the comments by `me` that begin with a marker. Only those are looked up in GraphQL.
     /// <https://docs.github.com/en/rest/issues/comments#list-issue-comments>
     pub(super) async fn fetch_own_comments(&self, me: &str) -> Result<Vec<Note>, Error> {
-        let all: Vec<Comment> = self
-            .http
-            .read_all_pages(is_last_page, &format!("{}?", self.comments_url()), READ_COMMENTS)
-            .await?;
+        let all: Vec<Comment> =
+            self.http.read_all_pages(&format!("{}?", self.comments_url()), READ_COMMENTS).await?;
         let is_mine = |comment: &Comment| comment.user.as_ref().is_some_and(|user| user.login == me);
         let is_marked = |comment: &Comment| comment.body.as_deref().and_then(Marker::read).is_some();
         let mut notes: Vec<Note> = all
@@ -246,8 +244,7 @@ impl GitHub {
     /// <https://docs.github.com/en/rest/pulls/reviews#list-reviews-for-a-pull-request>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/pulls/{}/reviews", self.repository, self.number);
-        let all: Vec<ReviewOf> =
-            self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_PULL).await?;
+        let all: Vec<ReviewOf> = self.http.read_all_pages(&format!("{url}?"), READ_PULL).await?;
         let mut reviews = Vec::new();
         let mut write_access = BTreeMap::new();
         for review in all {
@@ -289,8 +286,7 @@ impl GitHub {
         into: Option<&str>,
     ) -> Result<Option<u64>, Error> {
         let url = format!("{}/commits/{}/pulls", self.repository, encode_path_segment(commit));
-        let all: Vec<Pull> =
-            self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_COMMIT_PULLS).await?;
+        let all: Vec<Pull> = self.http.read_all_pages(&format!("{url}?"), READ_COMMIT_PULLS).await?;
         let merged = all
             .iter()
             .filter(|pull| pull.merged_at.is_some() && pull.merge_commit_sha.as_deref() == Some(commit))
@@ -302,7 +298,7 @@ impl GitHub {
     /// <https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files>
     pub(super) async fn fetch_changed_files(&self, number: u64) -> Result<Vec<String>, Error> {
         let url = format!("{}/pulls/{number}/files?", self.repository);
-        let all: Vec<Changed> = self.http.read_all_pages(is_last_page, &url, READ_PULL).await?;
+        let all: Vec<Changed> = self.http.read_all_pages(&url, READ_PULL).await?;
         Ok(all.into_iter().map(|file| file.filename).collect())
     }
 

@@ -110,7 +110,7 @@ impl GitLab {
     ) -> Result<Self, Error> {
         let headers: Vec<(&'static str, HeaderValue)> =
             token.map(|token| ("private-token", token.header_value())).into_iter().collect();
-        let http = Http::new(api, &headers, retry_budget)?;
+        let http = Http::new(api, &headers, is_last_page, retry_budget)?;
         let api = api.trim_end_matches('/').to_owned();
         Ok(GitLab { http, project: format!("{api}/projects/{}", encode_path_segment(project)), api, number })
     }
@@ -123,8 +123,7 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/notes/#list-all-merge-request-notes>
     pub(super) async fn fetch_own_comments(&self, me: &str) -> Result<Vec<Note>, Error> {
-        let all: Vec<NoteOf> =
-            self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
+        let all: Vec<NoteOf> = self.http.read_all_pages(&self.sorted_notes_url(), READ_COMMENTS).await?;
         let is_ours =
             |note: &NoteOf| !note.system && note.author.username == me && Marker::read(&note.body).is_some();
         Ok(all.into_iter().filter(is_ours).map(|note| self.convert_note(note)).collect())
@@ -218,10 +217,8 @@ impl GitLab {
         let url = format!("{}/approvals", self.merge_request_url());
         let approvals: Approvals = self.http.get_json(url, READ_MERGE_REQUEST).await?;
         let versions_url = format!("{}/versions?", self.merge_request_url());
-        let versions: Vec<Version> =
-            self.http.read_all_pages(is_last_page, &versions_url, READ_MERGE_REQUEST).await?;
-        let notes: Vec<NoteOf> =
-            self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
+        let versions: Vec<Version> = self.http.read_all_pages(&versions_url, READ_MERGE_REQUEST).await?;
+        let notes: Vec<NoteOf> = self.http.read_all_pages(&self.sorted_notes_url(), READ_COMMENTS).await?;
         let notes: Vec<NoteOf> = notes.into_iter().filter(|note| note.system).collect();
         let mut reviews = Vec::new();
         for Approver { user, approved_at } in approvals.approved_by {

@@ -154,6 +154,8 @@ pub(super) struct Response {
 pub(super) struct Http {
     client: Client,
     server: String,
+    /// Tells from the headers of a response whether a list has ended.
+    is_last_page: fn(&HeaderMap) -> bool,
     retry_budget: RetryBudget,
 }
 
@@ -162,6 +164,7 @@ impl Http {
     pub(super) fn new(
         url: &str,
         headers: &[(&'static str, HeaderValue)],
+        is_last_page: fn(&HeaderMap) -> bool,
         retry_budget: RetryBudget,
     ) -> Result<Self, Error> {
         let server = reqwest::Url::parse(url).ok().and_then(|url| url.host_str().map(str::to_owned));
@@ -177,7 +180,7 @@ impl Http {
             .timeout(REQUEST_TIMEOUT)
             .build()
             .map_err(|error| unusable(innermost_cause(&error)))?;
-        Ok(Http { client, server, retry_budget })
+        Ok(Http { client, server, is_last_page, retry_budget })
     }
 
     /// Sends a request, and retries if that may help.
@@ -309,7 +312,6 @@ impl Http {
     /// We build each page's URL ourselves. Following the server's links could send the token to another host.
     pub(super) async fn read_all_pages<T: DeserializeOwned>(
         &self,
-        is_last_page: fn(&HeaderMap) -> bool,
         url: &str,
         purpose: Purpose,
     ) -> Result<Vec<T>, Error> {
@@ -321,7 +323,7 @@ impl Http {
             let url = format!("{url}per_page={PAGE}&page={page}");
             let response = self.send(&Sent { method: "GET", url, body: None }, purpose).await?;
             all.extend(self.parse_body::<Vec<T>>(response.body)?);
-            if is_last_page(&response.headers) {
+            if (self.is_last_page)(&response.headers) {
                 break;
             }
         }
