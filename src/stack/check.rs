@@ -64,12 +64,13 @@ pub(super) fn check(file: RawStackFile, f: &mut Finder) -> (Stack, Once) {
     let cluster = file.cluster.unwrap_or_default();
     let image::ResolvedImage { version, version_pinned, image } =
         image::resolve_image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
-    let data_dir_prefix = cluster.data_folder.clone();
-    let mut cluster = basics::validate_cluster_section(cluster, f);
-    cluster.members = guard::initial_cluster_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
-    let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), data_dir_prefix, f);
-    sizes::check_members_without_pvcs(f, storage.kind, cluster.members);
-    sizes::check_hibernation(f, storage.kind, cluster.hibernate);
+    let members = cluster.members.unwrap_or(3);
+    basics::check_cluster_section(&cluster, members, f);
+    let members = guard::initial_cluster_size(f, file.guard.as_ref()).unwrap_or(members);
+    let hibernate = cluster.hibernate.unwrap_or(false);
+    let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), cluster.data_folder, f);
+    sizes::check_members_without_pvcs(f, storage.kind, members);
+    sizes::check_hibernation(f, storage.kind, hibernate);
     let namespace = names.namespace.unwrap_or_default();
     let mut tls = tls::check_tls_section(&name, &namespace, file.tls.unwrap_or_default(), f);
     inherited::check_jobs_can_log_in(f, &inherited, tls.clients);
@@ -111,11 +112,11 @@ pub(super) fn check(file: RawStackFile, f: &mut Finder) -> (Stack, Once) {
         wave: names.wave,
         labels: names.labels.unwrap_or_default(),
         annotations: names.annotations.unwrap_or_default(),
-        members: cluster.members,
-        hibernate: cluster.hibernate,
+        members,
+        hibernate,
         version,
         version_pinned,
-        domain: cluster.domain,
+        domain: cluster.domain.unwrap_or_else(|| "cluster.local".to_owned()),
         token: cluster.token,
         image,
         storage,
@@ -178,15 +179,20 @@ impl Finder {
 }
 
 /// Reports a value that breaks a syntax rule. `what` describes a good value, such as "a valid label value".
-fn check_syntax(
+/// Returns what the rule has parsed, or `None` if the value is invalid.
+fn check_syntax<T>(
     f: &mut Finder,
     key: &str,
     value: &str,
     what: &str,
-    rule: impl Fn(&str) -> Result<(), String>,
-) {
-    if let Err(reason) = rule(value) {
-        f.error("stack::bad_text", key, format!("`{key}` is not {what}")).label(reason);
+    rule: impl Fn(&str) -> Result<T, String>,
+) -> Option<T> {
+    match rule(value) {
+        Ok(parsed) => Some(parsed),
+        Err(reason) => {
+            f.error("stack::bad_text", key, format!("`{key}` is not {what}")).label(reason);
+            None
+        }
     }
 }
 
@@ -195,6 +201,11 @@ fn check_optional_syntax(f: &mut Finder, key: &str, value: &Option<String>, what
     if let Some(value) = value {
         check_syntax(f, key, value, what, rule);
     }
+}
+
+/// Checks the name of a Kubernetes object, such as a Secret, if it is set. See [`check_syntax`].
+fn check_object_name(f: &mut Finder, key: &str, name: &Option<String>, what: &str) {
+    check_optional_syntax(f, key, name, what, syntax::validate_dns_subdomain);
 }
 
 /// Checks the syntax of each item in a list. See [`check_syntax`].

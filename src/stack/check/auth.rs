@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{check_optional_syntax, check_syntax};
+use super::{check_object_name, check_syntax};
 use crate::{
     stack::{
         self, ClientTls, Etcd, Tls,
@@ -148,13 +148,7 @@ fn parse_users(
             }
         }
         let key = format!("{table}.password_secret");
-        check_optional_syntax(
-            f,
-            &key,
-            &password_secret,
-            "a valid Secret name",
-            syntax::validate_dns_subdomain,
-        );
+        check_object_name(f, &key, &password_secret, "a valid Secret name");
         let Some(name) = name else { continue };
         let key = format!("{table}.name");
         let reserved_message = "the user `root` is reserved for the operator";

@@ -2,7 +2,7 @@
 
 use crate::{
     stack::{
-        backup::{Backup, BucketPods, Cloud, ScheduledBackup},
+        backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup},
         file::BackupSection,
         finding::Finder,
         syntax::{self, require},
@@ -10,7 +10,9 @@ use crate::{
     value::{point::WATCHES_FROM, recipient, version::Version},
 };
 
-use super::{check_item_syntax, check_optional_syntax, check_syntax, parse_bytes, parse_duration};
+use super::{
+    check_item_syntax, check_object_name, check_optional_syntax, check_syntax, parse_bytes, parse_duration,
+};
 
 /// The public key from age's documentation, which our manual and examples used to show.
 const EXAMPLE_KEY: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
@@ -99,14 +101,8 @@ pub(super) fn validate_backup_section(
                  which cluster a snapshot belongs to",
             );
     }
-    check_optional_syntax(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);
-    check_optional_syntax(
-        f,
-        "backup.service_account",
-        &service_account,
-        "a valid object name",
-        syntax::validate_dns_subdomain,
-    );
+    check_object_name(f, "backup.secret", &secret, "a valid object name");
+    check_object_name(f, "backup.service_account", &service_account, "a valid object name");
     if let Some(Err(reason)) = image.as_deref().map(syntax::validate_image_reference) {
         f.error_unless_stored("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
             .label(reason);
@@ -141,12 +137,9 @@ pub(super) fn validate_backup_section(
             .label("the CAs' private keys are only stored encrypted")
             .help("run `age-keygen -o backup.key`, and put the public key that it prints in `backup.encrypt_to`");
     }
-    let bucket = bucket?;
-    check_syntax(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |address| {
-        address.parse().map(|_: crate::stack::Address| ())
-    });
+    let what = "an address such as `s3://BUCKET/PREFIX`";
     Some(Backup {
-        bucket: bucket.parse().ok()?,
+        bucket: check_syntax(f, "backup.bucket", &bucket?, what, str::parse::<Address>)?,
         region,
         account,
         endpoint,

@@ -64,21 +64,12 @@ fn check_stack_name(f: &mut Finder, name: &str, max_length: usize) {
     }
 }
 
-pub(super) struct ClusterSettings {
-    pub members: u8,
-    pub hibernate: bool,
-    pub domain: String,
-    pub token: Option<String>,
-}
-
-pub(super) fn validate_cluster_section(section: ClusterSection, f: &mut Finder) -> ClusterSettings {
-    let ClusterSection { members, hibernate, version: _, domain, token, data_folder: _ } = section;
-    let members = members.unwrap_or(3);
+/// `members` is `cluster.members`, or its default.
+pub(super) fn check_cluster_section(section: &ClusterSection, members: u8, f: &mut Finder) {
+    let ClusterSection { domain, token, .. } = section;
     warn_about_fault_tolerance(f, members);
-    check_optional_syntax(f, "cluster.domain", &domain, "a valid DNS domain", syntax::validate_dns_subdomain);
-    check_optional_syntax(f, "cluster.token", &token, "a valid cluster token", require_valid_cluster_token);
-    let domain = domain.unwrap_or_else(|| "cluster.local".to_owned());
-    ClusterSettings { members, hibernate: hibernate.unwrap_or(false), domain, token }
+    check_optional_syntax(f, "cluster.domain", domain, "a valid DNS domain", syntax::validate_dns_subdomain);
+    check_optional_syntax(f, "cluster.token", token, "a valid cluster token", require_valid_cluster_token);
 }
 
 /// Warns about a single member or an even number of members. Both are allowed, but rarely intended.

@@ -8,8 +8,11 @@ use std::collections::BTreeMap;
 use super::Texts;
 use crate::{
     stack::{finding::Finder, places::join_key_path, syntax, walk::most_similar_name},
-    value::version::{
-        Feature, FlagSupport, Version, flag_of_variable, flag_support, flags, gate_of_flag, gates,
+    value::{
+        options::variable_for_option,
+        version::{
+            Feature, FlagSupport, Version, flag_of_variable, flag_support, flags, gate_of_flag, gates,
+        },
     },
 };
 
@@ -132,20 +135,16 @@ pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, a
                 .label(reason);
             continue;
         }
+        let variable = format!("the variable `{name}`");
         if RESERVED_VARIABLES.contains(&name.as_str()) {
-            report_reserved_option(f, &key, &format!("the variable `{name}`"), HELP_FIXED);
+            report_reserved_option(f, &key, &variable, HELP_FIXED);
             continue;
         }
         let Some(flag) = flag_of_variable(name) else { continue };
         if let Some(instead) = reserved_flag_help(f, &flag) {
-            report_reserved_option(f, &key, &format!("the variable `{name}`"), instead);
+            report_reserved_option(f, &key, &variable, instead);
         } else if flag == "feature-gates" {
-            report_reserved_option(
-                f,
-                &key,
-                &format!("the variable `{name}`"),
-                "use `etcd.extra_args.feature-gates`",
-            );
+            report_reserved_option(f, &key, &variable, "use `etcd.extra_args.feature-gates`");
         } else if arguments.contains_key(&flag) && flag_support(version, &flag) == FlagSupport::Yes {
             f.key_error(
                 "stack::duplicate",
@@ -185,7 +184,7 @@ fn report_reserved_option(f: &mut Finder, key: &str, what: &str, instead: &'stat
 /// Reports a flag that this etcd version lacks. The error uses the flag or variable name that the user wrote.
 fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, version: Version) {
     let in_written_style = |flag: &str| match written_name.strip_prefix("ETCD_") {
-        Some(_) => format!("ETCD_{}", flag.to_uppercase().replace('-', "_")),
+        Some(_) => variable_for_option(flag),
         None => flag.to_owned(),
     };
     let (label, help) = match flag_support(version, flag) {

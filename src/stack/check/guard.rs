@@ -65,6 +65,7 @@ pub(super) fn validate_and_add_guard(
         sizes,
         stack_sha256: String::new(),
     };
+    stack.guard = Some(guard.clone());
     if f.has_no_errors_at(&["guard.repairs", "guard.sizes", "storage.kind", "cluster.members"]) {
         for (index, repair) in listed.iter().enumerate() {
             check_repair_applies(f, stack, &format!("guard.repairs[{index}]"), *repair);
@@ -72,7 +73,6 @@ pub(super) fn validate_and_add_guard(
         check_snapshot_access(f, stack, &guard, &listed);
         check_settings_match_repairs(f, stack, &guard);
     }
-    stack.guard = Some(guard.clone());
     guard.stack_sha256 = sha256(&serde_json::json!(stack));
     stack.guard = Some(guard);
 }
@@ -110,10 +110,8 @@ fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair
 
 /// Checks that the guard can save a snapshot before the repairs that need one.
 fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &[Repair]) {
-    let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(has_data_in_pods(stack))) else {
-        return;
-    };
-    if guard.skip_snapshot || !f.has_no_errors_at(&["backup", "guard.skip_snapshot", "guard.mode"]) {
+    let Some(repair) = stack.repairs_needing_snapshot().next() else { return };
+    if !f.has_no_errors_at(&["backup", "guard.skip_snapshot", "guard.mode"]) {
         return;
     }
     let index = listed.iter().position(|candidate| *candidate == repair);

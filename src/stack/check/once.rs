@@ -4,6 +4,7 @@ use std::{collections::BTreeSet, fmt::Display, str::FromStr};
 
 use serde_json::{Value, json};
 
+use super::check_syntax;
 use crate::{
     stack::{
         Once, Stack,
@@ -47,14 +48,11 @@ fn parse_items<T>(f: &mut Finder, list: &str, items: Option<Vec<String>>, what: 
 where
     T: FromStr<Err: Display> + Ord,
 {
-    let parse = |(index, text): (usize, String)| {
-        let key = format!("{list}[{index}]");
-        let report = |why: T::Err| {
-            f.error("stack::bad_text", &key, format!("`{key}` is not {what}")).label(why.to_string());
-        };
-        text.parse().map_err(report).ok()
-    };
-    items.into_iter().flatten().enumerate().filter_map(parse).collect()
+    let parse = |text: &str| text.parse::<T>().map_err(|why| why.to_string());
+    let items = items.into_iter().flatten().enumerate();
+    items
+        .filter_map(|(index, text)| check_syntax(f, &format!("{list}[{index}]"), &text, what, parse))
+        .collect()
 }
 
 fn check_accounts(f: &mut Finder, items: Option<Vec<String>>) -> BTreeSet<Named> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Texts, check_syntax};
+use super::{Texts, check_object_name, check_syntax};
 use crate::{
     stack::{
         Placement, Spread,
@@ -21,15 +21,7 @@ pub(super) fn check_placement_section(stack: &str, section: PlacementSection, f:
     let zones = section.zones.unwrap_or(Spread::Preferred);
     let node_selector = section.node_selector.unwrap_or_default();
     check_node_selector(f, "placement.node_selector", &node_selector);
-    if let Some(class) = &section.priority_class {
-        check_syntax(
-            f,
-            "placement.priority_class",
-            class,
-            "a valid PriorityClass name",
-            syntax::validate_dns_subdomain,
-        );
-    }
+    check_object_name(f, "placement.priority_class", &section.priority_class, "a valid PriorityClass name");
     for (index, toleration) in tolerations.iter().enumerate() {
         check_toleration(f, &format!("placement.tolerations[{index}]"), toleration);
     }

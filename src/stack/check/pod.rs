@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{check_annotations, check_labels, check_syntax, parse_bytes, parse_duration};
+use super::{check_annotations, check_labels, check_object_name, check_syntax, parse_bytes, parse_duration};
 use crate::{
     stack::{
         Pod,
@@ -28,15 +28,7 @@ pub(super) fn check_pod_section(section: PodSection, data_volume: &str, f: &mut 
     let pod_annotations = section.annotations.unwrap_or_default();
     check_labels(f, "pod.labels", &pod_labels, syntax::validate_label_value);
     check_annotations(f, "pod.annotations", &pod_annotations);
-    if let Some(account) = &section.service_account {
-        check_syntax(
-            f,
-            "pod.service_account",
-            account,
-            "a valid ServiceAccount name",
-            syntax::validate_dns_subdomain,
-        );
-    }
+    check_object_name(f, "pod.service_account", &section.service_account, "a valid ServiceAccount name");
     let extra_volumes = section.extra_volumes.unwrap_or_default();
     let mounts = section.extra_volume_mounts.unwrap_or_default();
     check_volumes(f, &extra_volumes, &mounts, data_volume);

@@ -7,7 +7,7 @@ use crate::stack::{
     syntax,
 };
 
-use super::{check_annotations, check_item_syntax, check_optional_syntax};
+use super::{check_annotations, check_item_syntax, check_optional_syntax, check_syntax};
 
 pub(super) fn check_ports_section(section: PortsSection, f: &mut Finder) -> Ports {
     let PortsSection { client, peer, metrics } = section;
@@ -69,12 +69,8 @@ pub(super) fn check_service_section(section: ServiceSection, ports: Ports, f: &m
 }
 
 fn parse_advertised_address(f: &mut Finder, address: &str, default_port: Option<u16>) -> Option<Advertised> {
-    let key = "service.advertised_address";
-    let report = |reason| {
-        f.error("stack::bad_text", key, format!("`{key}` is not an address that clients can use"))
-            .label(reason);
-    };
-    Advertised::parse(address, default_port).map_err(report).ok()
+    let parse = |address: &str| Advertised::parse(address, default_port);
+    check_syntax(f, "service.advertised_address", address, "an address that clients can use", parse)
 }
 
 fn check_key_fits_service_type(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {

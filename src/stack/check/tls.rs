@@ -44,17 +44,9 @@ pub(super) fn check_tls_section(stack: &str, namespace: &str, section: TlsSectio
         ca: existing::validate_ca_section(f, stack, ca.unwrap_or_default()),
         existing: existing::validate_existing_section(f, stack, existing.unwrap_or_default()),
     };
-    let validity_key = |name: &'static str| -> String { format!("tls.validity.{name}") };
-    check_days_below_limit(
-        f,
-        (&validity_key("renew_before_days"), tls.renew_before_days),
-        (&validity_key("leaf_days"), tls.leaf_days),
-    );
-    check_days_below_limit(
-        f,
-        (&validity_key("leaf_days"), tls.leaf_days),
-        (&validity_key("ca_days"), tls.ca_days),
-    );
+    let leaf_days = ("tls.validity.leaf_days", tls.leaf_days);
+    check_days_below_limit(f, ("tls.validity.renew_before_days", tls.renew_before_days), leaf_days);
+    check_days_below_limit(f, leaf_days, ("tls.validity.ca_days", tls.ca_days));
     if tls.clients == ClientTls::Off && tls.accept_plain {
         let key = "tls.client.accept_plain";
         f.report_conflicting_value(key, format!("`{key}` has no effect, because `tls.client.mode` is `off`"))
