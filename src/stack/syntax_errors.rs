@@ -5,7 +5,7 @@ use std::{cell::OnceCell, collections::BTreeSet, ops::Range};
 use super::{
     finding::Finder,
     invisible::{self, normalize_odd_characters},
-    places::{Lines, Places, join_key_path},
+    places::{Lines, join_key_path},
     runaway::{Mistake, Runaway},
     schema::{SCHEMA, resolve_ref},
 };
@@ -17,13 +17,12 @@ const UNQUOTED: &str = "strings must be in quotes";
 /// The words that other formats accept as booleans.
 const BOOLEAN_WORDS: [&str; 6] = ["true", "false", "yes", "no", "on", "off"];
 
-/// A file with syntax errors, and the positions of the keys that could still be parsed.
+/// A file with syntax errors.
 pub(super) struct MalformedFile<'t> {
     text: &'t str,
     /// `text` with everything but known keys and punctuation masked. Messages quote only this text.
     masked: &'t str,
     lines: &'t Lines,
-    places: &'t Places,
     /// The zero-based numbers of the lines that are table headers. Only a file with errors needs them.
     headers: OnceCell<BTreeSet<usize>>,
 }
@@ -32,8 +31,8 @@ pub(super) struct MalformedFile<'t> {
 pub(super) type SyntaxError = (Range<usize>, String);
 
 impl<'t> MalformedFile<'t> {
-    pub fn new(text: &'t str, masked: &'t str, lines: &'t Lines, places: &'t Places) -> Self {
-        MalformedFile { text, masked, lines, places, headers: OnceCell::new() }
+    pub fn new(text: &'t str, masked: &'t str, lines: &'t Lines) -> Self {
+        MalformedFile { text, masked, lines, headers: OnceCell::new() }
     }
 
     /// Reports the syntax errors, except those that follow from another error.
@@ -234,7 +233,7 @@ impl<'t> MalformedFile<'t> {
             None if name.contains('*') => ("this key is defined twice".to_owned(), "keep one of them"),
             None => (format!("`{name}` is defined twice"), "keep one of them"),
         };
-        let first = self.places.keys.get(&path).map(|place| place.key.clone());
+        let first = f.places.keys.get(&path).map(|place| place.key.clone());
         let finding = f.add_syntax_error(span.clone(), &message).label("defined again here").help(help);
         finding.first = first.filter(|first| first.start < span.start);
     }

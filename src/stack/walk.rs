@@ -55,13 +55,12 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
     let PositionRecorder { lines, keys, .. } = recorder;
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let masked = if is_valid_toml { mask_parsed(text, tree.get_ref()) } else { mask_unparsed(text) };
-    let mut finder =
-        Finder::new(places.clone(), NamedText::new(name, masked.clone(), lines.clone()).masking(text));
+    let mut finder = Finder::new(places, NamedText::new(name, masked.clone(), lines.clone()).masking(text));
     let errors: Vec<SyntaxError> = syntax_errors
         .iter()
         .map(|error| (visible_span(text, error.span().unwrap_or(0..0)), error.message().to_owned()))
         .collect();
-    let malformed = MalformedFile::new(text, &masked, &lines, &places);
+    let malformed = MalformedFile::new(text, &masked, &lines);
     malformed.report(&errors, &mut finder);
     runaways.iter().for_each(|runaway| malformed.report_runaway(runaway, &mut finder));
     if let Some(at) = lone_return {

@@ -167,14 +167,7 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, host_names: HostN
     draft.add("resources", resource_rows(etcd));
     draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service_rows(etcd, theirs.client_service.as_ref()));
-    let facts = tls::ClusterFacts {
-        has_volumes: theirs.stateful_set.pvc_template().is_some(),
-        asks_for_certificates: theirs.asks_for_certificates,
-        has_long_names: host_names == HostNames::Qualified,
-    };
-    for (name, rows) in tls::tls_tables(etcd, pod, facts) {
-        draft.add(name, rows);
-    }
+    tls::add_tls_tables(&mut draft, theirs, etcd, host_names);
     draft.add("placement", placement_rows(theirs, pod));
     draft.add("pod", pod_rows(theirs, pod));
     draft.add("pod", files::user_and_group_rows(etcd, pod));
@@ -280,16 +273,13 @@ fn placement_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         rows.push(row("zones", quoted("off"), "the pods already have topology spread constraints"));
         rows.push(row("topology_spread", to_inline_toml(spread), "as before"));
     }
-    rows.extend(
-        non_empty("nodeSelector").map(|selector| row("node_selector", to_inline_toml(selector), "as before")),
-    );
-    rows.extend(
-        non_empty("tolerations")
-            .map(|tolerations| row("tolerations", to_inline_toml(tolerations), "as before")),
-    );
-    rows.extend(
-        non_empty("priorityClassName").map(|class| row("priority_class", to_inline_toml(class), "as before")),
-    );
+    for (key, field) in [
+        ("node_selector", "nodeSelector"),
+        ("tolerations", "tolerations"),
+        ("priority_class", "priorityClassName"),
+    ] {
+        rows.extend(non_empty(field).map(|value| row(key, to_inline_toml(value), "as before")));
+    }
     rows
 }
 

@@ -2,28 +2,19 @@
 
 use serde_json::{Value, json};
 
+use super::{HostNames, Theirs};
 use crate::{
-    stack::draft::{Row, quoted, row, to_inline_toml},
+    stack::draft::{Draft, Row, quoted, row, to_inline_toml},
     value::{
         object::items,
         options::{has_self_signed_peers, option},
     },
 };
 
-/// Facts about the cluster that its pod template does not show.
-pub struct ClusterFacts {
-    /// Whether the StatefulSet has a PVC template.
-    pub has_volumes: bool,
-    /// Whether the members were observed to request client certificates.
-    pub asks_for_certificates: bool,
-    /// Whether the server certificate only covers pod host names that end in the cluster domain.
-    pub has_long_names: bool,
-}
-
-/// Builds the `[tls.*]` tables. The existing certificates are kept, because a new CA would lock out every
+/// Adds the `[tls.*]` tables. The existing certificates are kept, because a new CA would lock out every
 /// client.
-pub fn tls_tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static str, Vec<Row>)> {
-    let ClusterFacts { has_volumes, asks_for_certificates, has_long_names } = facts;
+pub fn add_tls_tables(draft: &mut Draft, theirs: &Theirs, etcd: &Value, host_names: HostNames) {
+    let pod = &theirs.stateful_set.body["spec"]["template"];
     let is_plaintext =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(is_plaintext);
@@ -31,38 +22,28 @@ pub fn tls_tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'stat
     let peer = if peers_plain == Some(true) { None } else { Certificate::from_options(etcd, pod, "peer-") };
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // Setting a trusted CA is enough to make etcd require client certificates.
-    let needs_certificate = asks_for_certificates
+    let needs_certificate = theirs.asks_for_certificates
         || ["client-cert-auth", "trusted-ca-file"]
             .iter()
             .any(|name| option(etcd, name).is_some_and(|value| value != "false"));
-    let mut client_rows = Vec::new();
     if clients_plain == Some(true) {
-        client_rows.push(row(
-            "accept_plain",
-            "true",
-            "clients connect without TLS; remove this line once they all use TLS",
-        ));
+        let note = "clients connect without TLS; remove this line once they all use TLS";
+        draft.add("tls.client", [row("accept_plain", "true", note)]);
     } else if clients_plain.is_some() && !needs_certificate {
-        client_rows.push(row("mode", quoted("server"), "clients need no certificate"));
+        draft.add("tls.client", [row("mode", quoted("server"), "clients need no certificate")]);
     }
-    let peer_rows = if is_self_signed {
-        vec![row("mode", quoted("mutual"), "replaces the self-signed certificates, which takes two applies")]
-    } else if peers_plain == Some(true) && !has_volumes {
-        vec![row("mode", quoted("off"), "remove this line once every member has a volume")]
-    } else {
-        Vec::new()
-    };
-    vec![
-        ("tls.client", client_rows),
-        ("tls.peer", peer_rows),
-        ("tls.existing", existing_certificate_rows(client, if is_self_signed { None } else { peer })),
-        (
-            "tls.existing",
-            Vec::from_iter(has_long_names.then(|| {
-                row("names_with_domain", "true", "the certificate's host names include the cluster domain")
-            })),
-        ),
-    ]
+    if is_self_signed {
+        let note = "replaces the self-signed certificates, which takes two applies";
+        draft.add("tls.peer", [row("mode", quoted("mutual"), note)]);
+    } else if peers_plain == Some(true) && theirs.stateful_set.pvc_template().is_none() {
+        let note = "remove this line once every member has a volume";
+        draft.add("tls.peer", [row("mode", quoted("off"), note)]);
+    }
+    draft.add("tls.existing", existing_certificate_rows(client, if is_self_signed { None } else { peer }));
+    if host_names == HostNames::Qualified {
+        let note = "the certificate's host names include the cluster domain";
+        draft.add("tls.existing", [row("names_with_domain", "true", note)]);
+    }
 }
 
 /// A Secret with a certificate, and the names of its keys.

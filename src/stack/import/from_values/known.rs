@@ -80,7 +80,7 @@ impl<'c> KnownValues<'c> {
         let significant = keys
             .known
             .iter()
-            .filter(|name| keys.known.len() >= keys.unknown.len() || !["resources", "image"].contains(name));
+            .filter(|name| keys.are_mostly_known() || !["resources", "image"].contains(name));
         keys.unknown.is_empty()
             || self.is_etcd_specific(table)
             || significant.flat_map(|name| leaves(name, &table[name])).any(is_carried)
