@@ -22,57 +22,38 @@ use crate::{
 
 /// Returns a Secret for every certificate that the tool issues, CAs first.
 pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
+    let secret_request = |key: ObjectKey, ca: Option<ObjectKey>, request: Request| {
+        // The type is `Opaque`, because the API server rejects a `kubernetes.io/tls` Secret that has no data.
+        let object = labels::object(stack, names, key, json!({ "type": "Opaque" }));
+        SecretRequest { object, request, ca, copy_of: None }
+    };
     let client = Some(names.client_ca());
     let peer = Some(names.peer_ca());
     let existing = &stack.tls.existing;
     let mut all = Vec::new();
     if existing.client.is_none() {
-        let generated = secret_request(stack, names, names.client_ca(), None, ca_request(stack, "client"));
+        let generated = secret_request(names.client_ca(), None, ca_request(stack, "client"));
         all.push(SecretRequest { copy_of: names.imported(), ..generated });
     }
     if existing.peer.is_none() {
-        all.push(secret_request(stack, names, names.peer_ca(), None, ca_request(stack, "peer")));
+        all.push(secret_request(names.peer_ca(), None, ca_request(stack, "peer")));
     }
     if existing.client.is_none() {
-        all.push(secret_request(
-            stack,
-            names,
-            names.server_secret(),
-            client.clone(),
-            server_request(stack, names),
-        ));
+        all.push(secret_request(names.server_secret(), client.clone(), server_request(stack, names)));
     }
     if existing.peer.is_none() {
-        all.push(secret_request(stack, names, names.peer_secret(), peer, peer_request(stack, names)));
+        all.push(secret_request(names.peer_secret(), peer, peer_request(stack, names)));
     }
     if existing.client.is_none() {
-        all.push(secret_request(
-            stack,
-            names,
-            names.operator_secret(),
-            client.clone(),
-            user_request(stack, "root"),
-        ));
+        all.push(secret_request(names.operator_secret(), client.clone(), user_request(stack, "root")));
     }
     all.extend(stack.tls.users.iter().map(|user| {
         let request = user_request(stack, user.common_name().unwrap_or_default());
-        let mut secret = secret_request(stack, names, names.user_secret(user), client.clone(), request);
+        let mut secret = secret_request(names.user_secret(user), client.clone(), request);
         super::bindings::annotate_user_secret(&mut secret.object, user);
         secret
     }));
     all
-}
-
-/// Builds an `Opaque` Secret, because the API server rejects a `kubernetes.io/tls` Secret that has no data.
-fn secret_request(
-    stack: &Stack,
-    names: &Names,
-    key: ObjectKey,
-    ca: Option<ObjectKey>,
-    request: Request,
-) -> SecretRequest {
-    let object = labels::object(stack, names, key, json!({ "type": "Opaque" }));
-    SecretRequest { object, request, ca, copy_of: None }
 }
 
 fn ca_request(stack: &Stack, side: &str) -> Request {

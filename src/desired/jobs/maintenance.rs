@@ -8,7 +8,10 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::schedule::{self, CLIENT_TLS, endpoints};
+use super::{
+    receive,
+    schedule::{self, CLIENT_TLS, endpoints},
+};
 use crate::{
     desired::{Names, stateful_set},
     stack::{ClientTls, Maintenance, Stack},
@@ -67,15 +70,9 @@ pub(super) fn etcdctl_container(stack: &Stack, name: &str, command: &[&str], end
     if let Some(limit) = stack.resources.limits.get("cpu") {
         limits["cpu"] = json!(CPU_LIMIT.min(*limit));
     }
-    json!({
-        "name": name,
-        "image": stateful_set::image(stack),
-        "imagePullPolicy": stack.image.pull_policy,
-        "command": ["/usr/local/bin/etcdctl"],
-        "args": arguments,
-        "resources": { "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": limits },
-        "securityContext": stateful_set::restricted_security_context(),
-        "terminationMessagePolicy": "FallbackToLogsOnError",
-        "volumeMounts": [schedule::operator_mount(stack)],
-    })
+    let mounts = json!([schedule::operator_mount(stack)]);
+    let mut container = receive::container(stack, name, "etcdctl", json!(arguments), mounts);
+    container["resources"] = json!({ "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": limits });
+    container["securityContext"] = stateful_set::restricted_security_context();
+    container
 }
