@@ -25,7 +25,6 @@
 //! remedy    the suggested fix for a problem
 //! markdown  plans for a pull request comment or CI summary
 //! html      clusters or plans as a web page
-//! flags     one-time operations, as flags
 //! style     colours, line wrapping and number formats
 //! text      diffs of long strings
 //! volatile  labels for details that change while the plan stays the same
@@ -39,7 +38,6 @@ mod diff;
 mod drift;
 mod event;
 mod field;
-mod flags;
 mod foreign;
 mod history;
 mod html;
@@ -69,7 +67,6 @@ pub(crate) mod volatile;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
 pub use event::{cluster_down, event, report};
-pub use flags::intent_flags;
 pub use history::history;
 pub use html::{clusters as clusters_html, plans as plans_html};
 pub use json::{json, json_without_plan, schema};

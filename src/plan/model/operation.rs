@@ -231,7 +231,7 @@ impl Operation {
 impl Intent {
     /// Returns the shell-quoted flags that reproduce this intent. `end` is left out, because `destroy` and
     /// `release` are subcommands. So are the operations that the stack file requests itself.
-    pub(crate) fn flags(&self) -> Vec<String> {
+    pub fn flags(&self) -> Vec<String> {
         if self.is_from_table {
             return self.with_operations(Intent::default()).flags();
         }

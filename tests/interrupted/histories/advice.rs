@@ -97,7 +97,7 @@ impl Person {
             all.extend(self.commands_of(&remedy));
         }
         let chosen = self.dice.one_of(&all)?;
-        self.diary.push(format!("  {}", render::intent_flags(&chosen).join(" ")));
+        self.diary.push(format!("  {}", chosen.flags().join(" ")));
         Some(chosen)
     }
 

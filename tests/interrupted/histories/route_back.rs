@@ -26,7 +26,7 @@ impl Person {
         let mut attempts = Vec::new();
         for intent in commands {
             let mut person = self.clone();
-            person.diary = vec![format!("tries {:?}", etcdctl_stack::output::render::intent_flags(&intent))];
+            person.diary = vec![format!("tries {:?}", intent.flags())];
             let question = person.insists(intent);
             // An earlier release can leave PVCs of two clusters, and without the journal, nothing tells them apart.
             if question == Ok(Some("plan::two_clusters".to_owned())) {

@@ -27,7 +27,7 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
     let snapshot_dir_flag =
         snapshot_dir.map(|dir| format!("--snapshot-dir {}", render::quoted(&dir.to_string_lossy())));
-    render::intent_flags(&how).into_iter().chain(snapshot_dir_flag).chain(grants.flags()).collect()
+    how.flags().into_iter().chain(snapshot_dir_flag).chain(grants.flags()).collect()
 }
 
 #[cfg(test)]

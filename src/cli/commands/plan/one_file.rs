@@ -319,7 +319,7 @@ impl<'a> PlanOptions<'a> {
             .map(|out| for_apply(commands::target_of_file(&out.path_for(file), self.global)));
         let stack_file = for_apply(target.clone());
         let whole_digest = !io::stdout().is_terminal();
-        let flags = render::intent_flags(&planned.intent);
+        let flags = planned.intent.flags();
         let hint = match &saved {
             Some(saved) => Hint::Saved { target: saved },
             None => Hint::File { whole_digest, target: &stack_file, flags: &flags },

@@ -9,7 +9,6 @@ use crate::{
     output::{
         plan_file::StoredPlan,
         render::{
-            flags::intent_flags,
             plan::{apply_command, apply_label},
             volatile::{ON_BASE, SEPARATOR},
         },
@@ -95,7 +94,7 @@ pub fn apply_instructions(file: &str, stored: &StoredPlan) -> Option<String> {
         }
         (false, None) => "An approval is not enough: this plan needs `--allow` flags. ",
     };
-    let flags = [intent_flags(intent), needs].concat();
+    let flags = [intent.flags(), needs].concat();
     let introduction = apply_label(plan);
     let command = apply_command(plan, &digest.0, &Target::file(file), flags).line();
     Some(format!("{allowance_note}{introduction}\n\n{}\n", fenced_block("sh", &[command])))
