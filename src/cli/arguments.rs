@@ -148,7 +148,7 @@ impl Global {
     /// Returns the connection options. `--context` takes precedence over the `context` argument.
     pub fn connect_options(&self, context: Option<&str>) -> kubernetes::Connect {
         let context = self.context.as_deref().or(context).map(str::to_owned);
-        kubernetes::Connect { context, kubeconfig: self.kubeconfig.clone(), heard: None }
+        kubernetes::Connect { context, kubeconfig: self.kubeconfig.clone() }
     }
 
     async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {

@@ -73,7 +73,6 @@ pub use error::Error;
 pub use journal::Version;
 pub use lease::{Held, Lock};
 pub(crate) use probe::{Printed, ProbeFailure};
-pub use request::Heard;
 pub use response_cache::ResponseCache;
 pub use their_cluster::TheirCluster;
 pub use write::{Claimed, Expect};

@@ -35,7 +35,7 @@ async fn error_of(space: &Space, options: &Connect) -> Error {
 async fn error_about_an_invalid_kubeconfig_names_the_file_or_context_or_user() {
     let space = Space::unmade("kubeconfig");
     let error = async |path| {
-        let options = Connect { context: None, kubeconfig: Some(path), heard: None };
+        let options = Connect { context: None, kubeconfig: Some(path) };
         error_of(&space, &options).await.to_string()
     };
     says(&error("/nobody/made/this".into()).await, &["/nobody/made/this", "No such file"]);

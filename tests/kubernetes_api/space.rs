@@ -137,11 +137,7 @@ impl Space {
             serde_json::from_str(&kubectl(&["config", "view", "--raw", "--flatten", "-o", "json"]))
                 .expect("JSON");
         change(&mut config);
-        Connect {
-            context: None,
-            kubeconfig: Some(self.file("kubeconfig.json", &config.to_string())),
-            heard: None,
-        }
+        Connect { context: None, kubeconfig: Some(self.file("kubeconfig.json", &config.to_string())) }
     }
 
     /// An identity without any permissions.

@@ -34,7 +34,7 @@ use tower::{BoxError, ServiceBuilder, ServiceExt as _};
 
 use super::{
     Error, plugin,
-    request::{Heard, Http},
+    request::Http,
     session::{Clients, Need, Session},
     spare_connections::Spares,
 };
@@ -57,8 +57,6 @@ pub struct Connect {
     pub context: Option<String>,
     /// The path of the kubeconfig. `None` searches the same places as kubectl.
     pub kubeconfig: Option<PathBuf>,
-    /// Called with the server's time.
-    pub heard: Option<Heard>,
 }
 
 impl Connect {
@@ -102,8 +100,7 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
         renewed.boxed()
     });
     let session = Arc::new(session);
-    let heard = options.heard;
-    Ok((Http { session, server, plugin, heard, clock: None, response_cache: None, secrets: None }, context))
+    Ok((Http { session, server, plugin, clock: None, response_cache: None, secrets: None }, context))
 }
 
 /// Waits until NetworkPolicies let this new pod reach the API server.

@@ -38,8 +38,6 @@ pub struct Http {
     pub(super) server: String,
     /// The command of the kubeconfig's credential plugin.
     pub(super) plugin: Option<String>,
-    /// Called with the server's time.
-    pub(super) heard: Option<Heard>,
     /// A clock to correct with the `Date` header of each response.
     pub(super) clock: Option<super::Clock>,
     /// A cache of the responses that several stacks share.
@@ -47,9 +45,6 @@ pub struct Http {
     /// A cache of the Secrets that one observation of a stack has read.
     pub(super) secrets: Option<super::ResponseCache>,
 }
-
-/// A callback that receives the `Date` header and the round-trip time of each response.
-pub type Heard = fn(Timestamp, Duration);
 
 /// A successful response.
 #[derive(Debug)]
@@ -69,7 +64,7 @@ impl Http {
         let clients = super::session::Clients::new(client.clone(), client, None, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
-        Http { session, server, plugin: None, heard: None, clock: None, response_cache: None, secrets: None }
+        Http { session, server, plugin: None, clock: None, response_cache: None, secrets: None }
     }
 
     /// Sends a GET request, with retries, and returns the body.
@@ -175,13 +170,10 @@ impl Http {
             let sent_at = Instant::now();
             let response = self.session.send(request).await.map_err(|error| self.transport_error(&*error))?;
             let (parts, body) = response.into_parts();
-            if let Some(date) = parse_date(&parts.headers) {
-                if let Some(heard) = self.heard {
-                    heard(date, sent_at.elapsed());
-                }
-                if let Some(clock) = &self.clock {
-                    clock.update_correction(date, sent_at.elapsed());
-                }
+            if let Some(date) = parse_date(&parts.headers)
+                && let Some(clock) = &self.clock
+            {
+                clock.update_correction(date, sent_at.elapsed());
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
                 Cut::Exceeded(exceeded) => FailedAttempt {
