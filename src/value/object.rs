@@ -131,6 +131,12 @@ pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
+/// Returns the object's condition of this type, if its status is `True`.
+pub(crate) fn true_condition<'a>(object: &'a Value, kind: &str) -> Option<&'a Value> {
+    items(&object["status"]["conditions"])
+        .find(|condition| condition["type"] == kind && condition["status"] == "True")
+}
+
 /// Formats a JSON value for display. Strings are printed without quotes.
 pub fn words(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)

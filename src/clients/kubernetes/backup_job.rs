@@ -6,14 +6,14 @@ use serde_json::Value;
 use super::{
     Reader,
     content::Content,
-    parse::{metadata_field, owners, true_condition},
+    parse::{metadata_field, owners},
     path, secret,
 };
 use crate::{
     desired::{Names, job_pod_labels},
     value::{
         backup_problem::BackupProblem,
-        object::{Object, items},
+        object::{Object, items, true_condition},
         reason::{Phase, Reason},
     },
     world::observed::{FailedJob, Jobs},

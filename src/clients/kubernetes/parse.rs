@@ -11,7 +11,7 @@ use crate::{
     value::{
         certificate::Side,
         hook::{program, redact_container_status},
-        object::{ZONE, etcd_container, items},
+        object::{ZONE, etcd_container, items, true_condition},
         options::{has_self_signed_peers, option, port_of},
         pvc_metadata::PvcMetadata,
         quantity::Quantity,
@@ -40,11 +40,6 @@ fn name(value: &Value) -> String {
 
 fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
     value.pointer("/status/conditions")?.as_array()?.iter().find(|condition| condition["type"] == kind)
-}
-
-/// Returns the object's condition of this type, if its status is `True`.
-pub fn true_condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
-    condition(value, kind).filter(|condition| condition["status"] == "True")
 }
 
 /// Parses a member's pod.

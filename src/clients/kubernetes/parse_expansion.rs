@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::redact::redact_and_shorten;
 use crate::{
-    value::{object::items, quantity::Quantity},
+    value::{object::true_condition, quantity::Quantity},
     world::observed::{ExpansionCause, ExpansionFailure},
 };
 
@@ -14,11 +14,6 @@ const IN_USE: &str = "code = FailedPrecondition";
 /// Kubernetes marks an expansion with this code as infeasible, although the size is not at fault.
 const NOT_FOUND: &str = "code = NotFound";
 const FILE_SYSTEM_PENDING: &str = "FileSystemResizePending";
-
-fn true_condition<'a>(pvc: &'a Value, kind: &str) -> Option<&'a Value> {
-    items(&pvc["status"]["conditions"])
-        .find(|condition| condition["type"] == kind && condition["status"] == "True")
-}
 
 /// Returns the condition for the latest stage of an expansion. `Resizing` stays true during both stages.
 pub fn stage(pvc: &Value) -> Option<String> {
