@@ -473,22 +473,18 @@ impl World for Simulator {
         self.call("try the source", |state| state.running_source().map(|_| pod.clone())).await
     }
 
-    async fn save_source(&self, _: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+    async fn save_source(
+        &self,
+        _: Id,
+        _: Option<&ObjectKey>,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         self.call("save the source", |state| {
             let (source, name) = (state.running_source()?.clone(), state.fresh().to_string());
             state.snapshots.insert(name.clone(), source.keys);
             state.data_dirs.fences.insert(name.clone(), source.alarms);
-            Ok((SnapshotFile { sha256: name.clone(), path: name }, DataHash::default()))
+            Ok(((SnapshotFile { sha256: name.clone(), path: name }, DataHash::default()), false))
         })
         .await
-    }
-
-    async fn save_and_send_source(
-        &self,
-        cluster_id: Id,
-        _pod: &ObjectKey,
-    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        Ok((self.save_source(cluster_id).await?, false))
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {

@@ -126,9 +126,8 @@ impl State {
 fn simulator_implements_every_write_method_of_the_executor() {
     let held = include_str!("../../src/engine/execute/held.rs");
     let (_, writes) = held.split_once("    under_the_lock! {").expect("the list of writes");
-    let names = writes.split("fn ").skip(1).filter_map(|rest| Some(rest.split_once('(')?.0));
-    // The default `save_and_send_source` calls `save_source`, so the simulator need not override it.
-    let names: Vec<&str> = names.filter(|name| *name != "save_and_send_source").collect();
+    let names: Vec<&str> =
+        writes.split("fn ").skip(1).filter_map(|rest| Some(rest.split_once('(')?.0)).collect();
     assert!(names.contains(&"bind") && names.contains(&"take_out"), "{names:?}");
     let is_missing = |name: &&str| !include_str!("world.rs").contains(&format!("async fn {name}("));
     assert_eq!(names.into_iter().filter(is_missing).collect::<Vec<_>>(), [""; 0]);

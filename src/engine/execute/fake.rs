@@ -271,7 +271,7 @@ impl World for Fake {
         fn source_position(Id) -> Position;
         fn source_running() -> Vec<String>;
         fn try_source(Id, &Object) -> Object;
-        fn save_source(Id) -> (SnapshotFile, DataHash);
+        fn save_source(Id, Option<&ObjectKey>) -> ((SnapshotFile, DataHash), bool);
         fn fence_source(Fence, bool) -> ();
         fn ask_person(Question, Fence) -> Vec<Position>;
     }
@@ -503,14 +503,6 @@ impl World for Fake {
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
         let marks = self.state().marks.get(&via).cloned().unwrap_or_default();
         Ok(marks.into_iter().filter(|id| among.contains(id)).collect())
-    }
-
-    async fn save_and_send_source(
-        &self,
-        cluster_id: Id,
-        _pod: &ObjectKey,
-    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        Ok((self.save_source(cluster_id).await?, false))
     }
 
     async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {

@@ -114,8 +114,7 @@ impl<'a, W: World> Held<'a, W> {
         fn read_volume(pod: &Object, cluster: Id, above: i64) -> OnVolume;
         fn list_data_dirs() -> Vec<String>;
         fn try_source(cluster_id: Id, pod: &Object) -> Object;
-        fn save_source(cluster_id: Id) -> (SnapshotFile, DataHash);
-        fn save_and_send_source(cluster_id: Id, pod: &ObjectKey) -> ((SnapshotFile, DataHash), bool);
+        fn save_source(cluster_id: Id, pod: Option<&ObjectKey>) -> ((SnapshotFile, DataHash), bool);
         fn fence_source(fence: Fence, is_raised: bool) -> ();
         fn ask_person(question: Question, fence: Fence) -> Vec<Position>;
         fn write_journal(journal: &Journal) -> ();

@@ -494,16 +494,12 @@ impl World for LiveWorld {
         Box::pin(self.drill_source(cluster_id, pod)).await
     }
 
-    async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        Ok(self.while_renewing_lock(Box::pin(self.save_fenced_source(cluster_id, None))).await?.0)
-    }
-
-    async fn save_and_send_source(
+    async fn save_source(
         &self,
         cluster_id: Id,
-        pod: &ObjectKey,
+        pod: Option<&ObjectKey>,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        self.while_renewing_lock(Box::pin(self.save_fenced_source(cluster_id, Some(pod)))).await
+        self.while_renewing_lock(Box::pin(self.save_fenced_source(cluster_id, pod))).await
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {

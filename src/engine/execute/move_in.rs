@@ -173,11 +173,8 @@ impl<W: World> Run<'_, W> {
         loop {
             // Only keep the waiting pod on success. After a failure, we do not know how much it has received.
             let waiting = self.waiting_pod.take();
-            let has_receiver = waiting.is_some();
-            let saved = self.run_with_progress(async |world| match has_receiver {
-                true => world.save_and_send_source(source, &pod.key).await,
-                false => Ok((world.save_source(source).await?, false)),
-            });
+            let receiver = waiting.is_some().then_some(&pod.key);
+            let saved = self.run_with_progress(async |world| world.save_source(source, receiver).await);
             attempts += 1;
             match saved.await? {
                 Ok((saved, has_snapshot)) => {

@@ -213,14 +213,12 @@ pub trait World {
     /// snapshot.
     async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure>;
     /// Saves a snapshot of the `--move-in` source, and returns it with the data hash that the source's members agree
-    /// on.
-    async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure>;
-    /// Like `save_source`, but also sends the snapshot to a waiting helper pod. The returned flag is `true` if the
-    /// pod has received the snapshot, and `false` if it still has to be sent.
-    async fn save_and_send_source(
+    /// on. If `pod` names a waiting helper pod, also sends the snapshot there. The returned flag is `true` if the pod
+    /// has received the snapshot, and `false` if it still has to be sent.
+    async fn save_source(
         &self,
         cluster_id: Id,
-        pod: &ObjectKey,
+        pod: Option<&ObjectKey>,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure>;
     /// Raises or disarms the fence, the CORRUPT alarm that blocks writes to the `--move-in` source.
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure>;
