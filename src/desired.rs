@@ -306,6 +306,11 @@ impl Desired {
         self.objects().iter().any(|object| object.key == *key)
     }
 
+    /// Returns the entry of `secrets` with this key.
+    pub fn secret(&self, key: &ObjectKey) -> Option<&SecretRequest> {
+        self.secrets.iter().find(|secret| secret.object.key == *key)
+    }
+
     /// The mutable version of [`Self::objects`].
     pub fn objects_mut(&mut self) -> Vec<&mut Object> {
         let secrets = self.secrets.iter_mut().map(|secret| &mut secret.object);

@@ -55,8 +55,7 @@ impl Desired {
     fn binding_for_user(&self, user: &User) -> Option<Binding> {
         let key = user.mounted.as_ref()?;
         let names = &self.names;
-        let own =
-            self.secrets.iter().find(|secret| secret.object.key == *key).map(|secret| secret.object.clone());
+        let own = self.secret(key).map(|secret| secret.object.clone());
         let object = own.unwrap_or_else(|| {
             let mut copy = empty_secret_copy(names, key);
             copy.body["metadata"]["labels"] = json!(self.stack.labels);

@@ -45,7 +45,7 @@ fn on_scale_down_does_not_affect_any_object() {
 #[test]
 fn every_ordinal_has_its_own_name_in_the_peer_certificate() {
     let desired = desired(&stack("[cluster]\ndomain = \"example.internal\"\n"));
-    let peer = desired.secrets.iter().find(|secret| secret.object.key == desired.names.peer_secret());
+    let peer = desired.secret(&desired.names.peer_secret());
     let names = &peer.expect("a peer certificate").request.dns_names;
     for ordinal in 0..9 {
         assert!(names.contains(&format!("orders-{ordinal}.orders-peer.etcd-orders.svc")));

@@ -257,7 +257,7 @@ impl Comparison {
         adopted: Option<&Object>,
     ) {
         let PlanContext { desired, observed, .. } = context;
-        let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
+        let secret = desired.secret(&object.key);
         let mut unchangeable = found.map_or_default(|found| immutable::immutable_differences(object, found));
         if let Some(blocked) = immutable::block_refused_change(&object.key, &unchangeable) {
             return self.blocked.push(blocked);

@@ -9,7 +9,7 @@ use super::*;
 async fn answers(rest: &str, own: &str, from: &str) -> bool {
     let text = format!("[stack]\nname = \"orders\"\nnamespace = \"shop\"\n[tls.peer]\n{rest}");
     let desired = desired(&parse_and_check("orders.toml", &text).expect("a good file").stack);
-    let secret = desired.secrets.iter().find(|secret| secret.object.key == desired.names.peer_secret());
+    let secret = desired.secret(&desired.names.peer_secret());
     let mut request = secret.expect("a peer certificate").request.clone();
     request.dns_names.clear();
     match own.parse() {

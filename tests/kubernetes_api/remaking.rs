@@ -112,7 +112,7 @@ async fn immutable_or_wrongly_typed_secret_is_planned_for_recreation() {
     let wanted = space.stack();
     let values = || [("tls.crt".to_owned(), Vec::new()), ("tls.key".to_owned(), Vec::new())].into();
     for (key, field) in [(wanted.names.server_secret(), "type"), (wanted.names.peer_secret(), "immutable")] {
-        let ours = wanted.secrets.iter().find(|secret| secret.object.key == key).expect("a Secret");
+        let ours = wanted.secret(&key).expect("a Secret");
         let mut theirs = ours.object.clone();
         theirs.body["data"] = json!({ "tls.crt": "eA==", "tls.key": "eA==" });
         if field == "type" {

@@ -67,7 +67,7 @@ pub fn add_to_plan(
 
 /// If a step issues a certificate into the Secret `key`, returns a note that describes it.
 fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option<String> {
-    let secret = desired.secrets.iter().find(|secret| secret.object.key == *key)?;
+    let secret = desired.secret(key)?;
     steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
         Action::Issue { object, .. } if object.key != *key => None,
         Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.ca.is_none() => {

@@ -40,7 +40,7 @@ pub fn leaves_to_renew<'a>(
             && matches!(checker.judge(secret), Verdict::Issue(_))
     };
     let is_due = |(key, leaf): &(&ObjectKey, &Facts)| {
-        let secret = desired.secrets.iter().find(|secret| secret.object.key == **key);
+        let secret = desired.secret(key);
         secret.is_some_and(|secret| would_extend_validity(secret, leaf)) && !was_renewed(live, key, leaf, now)
     };
     expiring_certificates(desired, live, now).filter(is_due).collect()

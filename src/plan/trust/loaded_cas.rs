@@ -79,8 +79,7 @@ impl<'a> MountedCas<'a> {
     fn of(checker: CertificateChecker<'_>, observed: &'a Observed, side: Side) -> Option<Self> {
         let live = &observed.live;
         let names = &checker.desired.names;
-        let request = |key| checker.desired.secrets.iter().find(|secret| secret.object.key == key);
-        let Some(ca) = request(names.ca(side)) else {
+        let Some(ca) = checker.desired.secret(&names.ca(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
             let fits =
@@ -112,7 +111,8 @@ impl<'a> MountedCas<'a> {
             cas: &leaf.trusts,
             is_renewed: matches!(verdict, Verdict::Issue(IssueReason::Expiring(_) | IssueReason::NotYet(_))),
             names: all,
-            presented_valid_certificate: checker.judge(request(names.presented(side))?) == Verdict::Good,
+            presented_valid_certificate: checker.judge(checker.desired.secret(&names.presented(side))?)
+                == Verdict::Good,
             is_provided: false,
         })
     }

@@ -88,7 +88,7 @@ pub fn leaves(
         .secrets
         .iter()
         .filter(move |secret| secret.ca.as_ref() == Some(&ca) && secret.object.key != mounted);
-    (desired.secrets.iter().find(|secret| secret.object.key == desired.names.mounted(side)), clients)
+    (desired.secret(&desired.names.mounted(side)), clients)
 }
 
 /// Returns the new CA that is stored in a CA's Secret during a rotation.

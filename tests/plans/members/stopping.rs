@@ -259,7 +259,7 @@ fn with_renewed_operator() -> World {
     let file = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
     let (mut world, own) = (World::applied(file), stack(""));
     let names = world.desired.names.clone();
-    let like = |key| good(own.secrets.iter().find(|secret| secret.object.key == key).expect("a Secret"));
+    let like = |key| good(own.secret(&key).expect("a Secret"));
     let [server, peer] = Side::BOTH.map(|side| like(own.names.mounted(side)));
     world.live.secrets.insert(names.server_secret(), server);
     world.live.secrets.insert(names.peer_secret(), peer.clone());

@@ -14,9 +14,7 @@ fn advertised(desired: &Desired) -> &str {
 }
 
 fn server(desired: &Desired) -> &Request {
-    let is_server =
-        |secret: &&etcdctl_stack::desired::SecretRequest| secret.object.key == desired.names.server_secret();
-    &desired.secrets.iter().find(is_server).expect("a server certificate").request
+    &desired.secret(&desired.names.server_secret()).expect("a server certificate").request
 }
 
 #[test]
