@@ -32,6 +32,18 @@ pub struct Auth {
     pub users: BTreeMap<String, User>,
 }
 
+impl Auth {
+    /// Returns the keys that `user` may read while auth is enabled. An unknown user may read nothing.
+    pub(crate) fn readable_keys(&self, user: &str) -> Vec<Keys> {
+        let Some(user) = self.users.get(user) else { return Vec::new() };
+        if user.roles.contains(ROOT) {
+            return vec![Keys::prefix("")];
+        }
+        let permissions = user.roles.iter().filter_map(|role| self.roles.get(role)).flatten();
+        permissions.filter(|(_, access)| **access != Access::Write).map(|(keys, _)| keys.clone()).collect()
+    }
+}
+
 /// An etcd user.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

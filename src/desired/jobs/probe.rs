@@ -21,7 +21,7 @@ use crate::{
     desired::{Desired, labels, stateful_set},
     stack::{Login, User},
     value::{
-        access::{Access, Keys, ROOT},
+        access::Keys,
         binding::OF_CERTIFICATE,
         key::Key,
         object::{Kind, Object, ObjectKey},
@@ -152,15 +152,11 @@ impl<'a> Sender<'a> {
 
     /// Returns the keys that the stack file lets the user read.
     pub fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
-        let everything = vec![Keys::prefix("")];
         let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
-        let Some((auth, user)) = auth.zip(self.user) else { return everything };
-        let Some(user) = auth.users.get(&user.name) else { return Vec::new() };
-        if user.roles.contains(ROOT) {
-            return everything;
+        match auth.zip(self.user) {
+            Some((auth, user)) => auth.readable_keys(&user.name),
+            None => vec![Keys::prefix("")],
         }
-        let permissions = user.roles.iter().filter_map(|role| auth.roles.get(role)).flatten();
-        permissions.filter(|(_, access)| **access != Access::Write).map(|(keys, _)| keys.clone()).collect()
     }
 }
 

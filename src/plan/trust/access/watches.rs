@@ -13,7 +13,7 @@ use super::{Subject, compare::SubjectChanges};
 use crate::{
     plan::{Command, Warning, WarningCode},
     value::{
-        access::{Access, Auth, Keys, ROOT},
+        access::{Auth, ROOT},
         message::message,
     },
 };
@@ -38,19 +38,10 @@ pub(super) fn users_to_disconnect(
         }
     }
     let must_disconnect = |user: &&String| {
-        let kept = if new_passwords.contains(user) { Vec::new() } else { readable_keys(&after, user) };
-        readable_keys(current, user).iter().any(|keys| !keys.is_within(&kept))
+        let kept = if new_passwords.contains(user) { Vec::new() } else { after.readable_keys(user) };
+        current.readable_keys(user).iter().any(|keys| !keys.is_within(&kept))
     };
     current.users.keys().filter(must_disconnect).cloned().collect()
-}
-
-fn readable_keys(auth: &Auth, user: &str) -> Vec<Keys> {
-    let Some(user) = auth.users.get(user) else { return Vec::new() };
-    if user.roles.contains(ROOT) {
-        return vec![Keys::prefix("")];
-    }
-    let permissions = user.roles.iter().filter_map(|role| auth.roles.get(role)).flatten();
-    permissions.filter(|(_, access)| **access != Access::Write).map(|(keys, _)| keys.clone()).collect()
 }
 
 /// What a plan does to the members that hold the open watches.
