@@ -177,7 +177,7 @@ pub(crate) fn advice(
 ) -> Option<Advice> {
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
-    let is_busy = live.lease.found().is_some_and(|holder| holder.holds_lock_at(now));
+    let is_busy = live.lock_holder(now).is_some();
     let is_ending =
         live.journal.found().and_then(|journal| journal.unfinished()?.resolved_intent.end).is_some();
     if is_busy

@@ -42,7 +42,7 @@ pub fn note(desired: &Desired, observed: &Observed, now: Timestamp) -> Option<St
 
 /// Returns `None` if the end is unknown: a run is in progress or was interrupted, or no run is recorded.
 fn end_of_last_run(live: &Live, now: Timestamp) -> Option<Timestamp> {
-    if live.lease.found().is_some_and(|holder| holder.holds_lock_at(now)) {
+    if live.lock_holder(now).is_some() {
         return None;
     }
     live.journal.found()?.run.as_ref()?.finished_at

@@ -320,8 +320,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         if has_failed { changed::recent_changes(desired, observed, drift.as_ref(), now) } else { Vec::new() };
     let failed_reads = describe_failed_reads(plan, observed);
     let has_learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let lock_holder =
-        live.lease.found().filter(|holder| holder.holds_lock_at(now)).map(|holder| holder.identity.as_str());
+    let lock_holder = live.lock_holder(now).map(|holder| holder.identity.as_str());
     let run = if lock_holder.is_some() {
         RunState::InProgress
     } else if has_learner || recorded.is_none() || is_unfinished {

@@ -247,6 +247,11 @@ impl Live {
         self.journal.found()?.failed_backup_test.as_ref()
     }
 
+    /// Returns the holder of the lock. `None` if the lock is free, has expired or could not be read.
+    pub(crate) fn lock_holder(&self, now: Timestamp) -> Option<&LeaseHolder> {
+        self.lease.found().filter(|holder| holder.holds_lock_at(now))
+    }
+
     /// Returns the guard's pause, unless it has expired.
     pub fn paused(&self, now: Timestamp) -> Option<&guard::Pause> {
         self.pause.as_ref().filter(|pause| pause.until > now)

@@ -177,7 +177,7 @@ async fn plan_and_apply(
             continue;
         }
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
-        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
+        let is_busy = observed.live.lock_holder(cluster.now()).is_some();
         if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {
             break pending;
         }

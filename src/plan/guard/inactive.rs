@@ -12,7 +12,7 @@ use crate::{
         command::Command,
         message::{Message, message},
     },
-    world::observed::{FailedRead, Lookup, guard::is_guard},
+    world::observed::{FailedRead, guard::is_guard},
 };
 
 /// Why a guard does not repair.
@@ -71,8 +71,7 @@ pub fn inactive_reason(
         return Some((Inactive::Unreadable, Some(message!("{failed_read}", failed_read))));
     }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
-        if matches!(&live.lease, Lookup::Found(holder) if holder.holds_lock_at(now) && !is_guard(&holder.identity))
-        {
+        if live.lock_holder(now).is_some_and(|holder| !is_guard(&holder.identity)) {
             return Some((Inactive::RunInProgress, None));
         }
         let done = run.steps.done;

@@ -99,7 +99,7 @@ fn start_of_last_process(pod: &Pod, exit: &LastExit) -> Option<Timestamp> {
 
 /// Returns `now` during a run. The end of an interrupted run is not recorded, so its start is used.
 fn end_of_last_run(live: &Live, now: Timestamp) -> Option<Timestamp> {
-    if live.lease.found().is_some_and(|holder| holder.holds_lock_at(now)) {
+    if live.lock_holder(now).is_some() {
         return Some(now);
     }
     let run = live.journal.found()?.run.as_ref()?;

@@ -86,7 +86,7 @@ async fn wait_until_idle(
     loop {
         let Planned { plan, desired, observed } =
             cluster.preview(loaded, &Intent::default(), &Caller::default()).await?;
-        let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
+        let is_locked = observed.live.lock_holder(cluster.now()).is_some();
         if is_locked && Instant::now() >= deadline {
             return Ok(None);
         }
