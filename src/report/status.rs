@@ -477,10 +477,7 @@ fn lock_and_outage_notes(
 }
 
 fn certificate_statuses(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
-    let held = live
-        .secrets
-        .iter()
-        .filter_map(|(key, facts)| Some((key, facts.certificate.as_ref()?.as_ref().ok()?)));
+    let held = live.secrets.iter().filter_map(|(key, facts)| Some((key, facts.readable_certificate()?)));
     held.map(|(key, facts)| CertificateStatus {
         secret: key.name.clone(),
         subject: facts.subject.clone(),

@@ -292,6 +292,11 @@ pub struct SecretFacts {
 }
 
 impl SecretFacts {
+    /// Returns the certificate under `tls.crt`, or `None` if it is missing or cannot be parsed.
+    pub(crate) fn readable_certificate(&self) -> Option<&Facts> {
+        self.certificate.as_ref()?.as_ref().ok()
+    }
+
     /// Returns the record of client certificates, if there is one that can be read.
     pub fn client_record(&self) -> Option<&ClientRecord> {
         self.clients.as_ref()?.as_ref().ok()

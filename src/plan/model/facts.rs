@@ -102,7 +102,7 @@ pub fn can_log_in(desired: &Desired) -> bool {
 
 /// Returns the certificate in a Secret, or `None` if it is missing or unreadable.
 pub fn certificate_in<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
-    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
+    live.secrets.get(key)?.readable_certificate()
 }
 
 /// Returns true if the namespace is being deleted.

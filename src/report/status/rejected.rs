@@ -61,7 +61,7 @@ fn suggest_fix(
     Rejection { error, server_name, .. }: &Rejection,
 ) -> Option<String> {
     let secret = desired.names.server_secret();
-    let served = live.secrets.get(&secret).and_then(|held| held.certificate.as_ref()?.as_ref().ok());
+    let served = live.secrets.get(&secret).and_then(|held| held.readable_certificate());
     let lacks_server_name =
         !server_name.is_empty() && served.is_some_and(|facts| !facts.covers_host(server_name));
     if error.contains("does not look like a TLS handshake") {

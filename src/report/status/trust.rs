@@ -100,7 +100,7 @@ fn missing_service_name_failure(desired: &Desired, live: &Live, now: Timestamp) 
     if !desired.has(&secret) {
         return None;
     }
-    let facts = live.secrets.get(&secret)?.certificate.as_ref()?.as_ref().ok()?;
+    let facts = live.secrets.get(&secret)?.readable_certificate()?;
     (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
         let dns_names = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
         StageFailure::new(

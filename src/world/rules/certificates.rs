@@ -86,7 +86,8 @@ pub fn find_trust_mismatch(
 ) -> Option<TrustMismatch> {
     let trusts = |secret: &SecretFacts, key: &String| secret.trusts.iter().any(|ca| ca.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
-        leaf_certificate(presented)
+        presented
+            .readable_certificate()
             .and_then(|leaf| leaf.signed_by.as_ref())
             .is_some_and(|key| !trusts(trusting, key))
     };
@@ -98,14 +99,9 @@ pub fn find_trust_mismatch(
     Some(TrustMismatch { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
-/// Returns the Secret's leaf certificate, or `None` if it is missing or cannot be parsed.
-fn leaf_certificate(secret: &SecretFacts) -> Option<&Facts> {
-    secret.certificate.as_ref()?.as_ref().ok()
-}
-
 /// Whether the Secret's certificate was issued by one of the CAs in that Secret, with no intermediate CA between.
 fn is_signed_directly(secret: &SecretFacts) -> bool {
-    leaf_certificate(secret).is_some_and(|leaf| {
+    secret.readable_certificate().is_some_and(|leaf| {
         let mut signers = secret.trusts.iter().filter(|ca| leaf.signed_by.as_ref() == Some(&ca.key_sha256));
         signers.any(|signer| signer.name.contains(&leaf.issuer))
     })
