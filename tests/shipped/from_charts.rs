@@ -136,6 +136,18 @@ fn init_keeps_peer_cert_allowed_cn_and_reports_client_cert_allowed_hostname() {
 }
 
 #[test]
+fn init_attributes_a_certificate_to_a_secret_only_if_it_is_below_the_mount() {
+    for (path, is_in_secret) in [("/certs/tls.crt", true), ("/certs-x/tls.crt", false)] {
+        let cert_file = format!("--peer-cert-file={path}");
+        let text = bitnami_with(&["--listen-peer-urls=https://0.0.0.0:2380", &cert_file], |spec| {
+            spec["volumes"] = json!([{ "name": "certs", "secret": { "secretName": "peers" } }]);
+            spec["containers"][0]["volumeMounts"][2] = json!({ "name": "certs", "mountPath": "/certs" });
+        });
+        assert_eq!(text.contains("peer_secret = \"peers\""), is_in_secret, "{path}:\n{text}");
+    }
+}
+
+#[test]
 fn init_reports_etcd_flags_whose_value_contains_a_variable() {
     let text = bitnami_with(&["--auto-compaction-retention=$(KEEP)", "--snapshot-count=$COUNT"], |_| {});
     for option in ["auto-compaction-retention", "snapshot-count"] {
