@@ -7,7 +7,7 @@ use crate::{
     stack::draft::{Draft, Row, quoted, row, to_inline_toml},
     value::{
         object::items,
-        options::{has_self_signed_peers, option},
+        options::{deepest_mount, has_self_signed_peers, option},
     },
 };
 
@@ -109,11 +109,8 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
 /// Resolves the file path in option `name` to a Secret's name and a key in that Secret.
 fn resolve_secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
     let path = option(etcd, name)?;
-    let with_relative_path = |mount| {
-        Some((mount, path.strip_prefix(Value::get(mount, "mountPath")?.as_str()?)?.trim_start_matches('/')))
-    };
-    let (mount, rest) =
-        items(&etcd["volumeMounts"]).filter_map(with_relative_path).min_by_key(|(_, rest)| rest.len())?;
+    let (mount, rest) = deepest_mount(etcd, &path)?;
+    let rest = rest.trim_start_matches('/');
     let (secret, source) = mounted_secret(pod, mount)?;
     let path_in_volume = if rest.is_empty() { mount["subPath"].as_str().unwrap_or(rest) } else { rest };
     let renamed = items(&source["items"])
