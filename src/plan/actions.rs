@@ -5,14 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
 use serde_json::json;
 
 use super::{
     Action, Change, Expects, IssueReason, Placeholder, Precondition, RestartReason, Verb,
     compare::Comparison,
     data::snapshot::Snapshot,
-    model::{context::PlanContext, removal::Removal},
+    model::context::PlanContext,
     objects::{
         between_moves::{
             with_cluster_id, with_data_directory, with_live_cluster_token, with_live_membership,
@@ -28,20 +27,17 @@ use crate::{
         certificate::Writes,
         data_directory,
         field::takeover::{self, Predecessor},
-        member::Id,
         object::{Object, ObjectKey},
     },
-    world::{
-        observed::{Live, ResolvedIntent},
-        roster::Roster,
-    },
+    world::observed::Live,
 };
 
 /// The inputs for building a plan's steps.
 pub struct Inputs<'a> {
-    /// The desired state.
+    pub context: PlanContext<'a>,
+    /// Short for `context.desired`, which almost every step needs.
     pub desired: &'a Desired,
-    /// The live state in Kubernetes.
+    /// Short for `context.observed.live`.
     pub live: &'a Live,
     /// Certificates to issue, by Secret.
     pub issues: BTreeMap<ObjectKey, IssueReason>,
@@ -49,32 +45,18 @@ pub struct Inputs<'a> {
     pub changed: Vec<ObjectKey>,
     /// The objects to adopt, with their previous managers.
     pub adopting: BTreeMap<ObjectKey, Vec<Predecessor>>,
-    /// Foreign fields to remove.
-    pub removals: &'a [Removal],
     /// Objects to delete because the stack file no longer names them, with their UIDs.
     pub pruned: Vec<(ObjectKey, String)>,
     /// Objects to recreate because an immutable field differs, each with details of how it is recreated.
     pub recreated: BTreeMap<ObjectKey, Recreated>,
-    /// The recorded cluster ID.
-    pub cluster_id: Option<Id>,
-    /// What is known about the members.
-    pub roster: &'a Roster<'a>,
-    /// The requested one-time operations.
-    pub resolved_intent: &'a ResolvedIntent,
     /// The snapshot to take before members or data are deleted.
     pub snapshot: Snapshot,
-    /// See [`PlanContext::planned_data_dir`].
-    pub data_dir: Option<String>,
-    /// See [`PlanContext::starts_empty`].
-    pub starts_empty: bool,
-    /// The current time.
-    pub now: Timestamp,
 }
 
 impl<'a> Inputs<'a> {
-    /// Collects the inputs from the comparison of desired and live objects.
+    /// Copies what the steps need from `comparison`, which the planners go on changing while they build the steps.
     pub fn of(context: PlanContext<'a>, comparison: &Comparison, snapshot: Snapshot) -> Self {
-        let PlanContext { desired, observed, roster, resolved_intent, removals, recorded, .. } = context;
+        let PlanContext { desired, observed, removals, .. } = context;
         // Foreign fields are removed in a separate step, so an object with no other changes needs no apply.
         let only_removes_fields = |change: &Change| {
             let is_removed = |path: &str| {
@@ -85,21 +67,15 @@ impl<'a> Inputs<'a> {
         let applied = comparison.changes.iter().filter(|change| !only_removes_fields(change));
         let adopted = comparison.changes.iter().filter(|change| change.verb == Verb::Adopt);
         Inputs {
+            context,
             desired,
             live: &observed.live,
             issues: comparison.issues.clone(),
             changed: applied.map(|change| change.key.clone()).collect(),
             adopting: adopted.map(|change| (change.key.clone(), change.adopting.clone())).collect(),
-            removals,
             pruned: comparison.pruned.clone(),
             recreated: comparison.recreated.clone(),
-            cluster_id: recorded,
-            roster,
-            resolved_intent,
             snapshot,
-            data_dir: context.planned_data_dir(),
-            starts_empty: context.starts_empty(),
-            now: context.now,
         }
     }
 }
@@ -111,7 +87,7 @@ pub fn apply(inputs: &Inputs<'_>, object: &Object, mut placeholders: Vec<Placeho
         placeholders.push(Placeholder::Install);
     }
     let key = &object.key;
-    let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, key);
+    let take = field_owner::fields_to_take(inputs.live, inputs.context.resolved_intent, key);
     Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), placeholders, take }
 }
 
@@ -119,7 +95,7 @@ pub fn apply(inputs: &Inputs<'_>, object: &Object, mut placeholders: Vec<Placeho
 pub fn issue(inputs: &Inputs<'_>, secret: &SecretRequest, reason: IssueReason, writes: Writes) -> Action {
     let SecretRequest { object, request, ca, copy_of } = secret.clone();
     let ca = ca.or(copy_of);
-    let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, &object.key);
+    let take = field_owner::fields_to_take(inputs.live, inputs.context.resolved_intent, &object.key);
     Action::Issue {
         expects: expected_identity(inputs, &object.key),
         object,
@@ -146,11 +122,10 @@ pub fn with_live_membership_fields(inputs: &Inputs<'_>, object: &Object) -> Obje
 /// Applies the StatefulSet of a bootstrapped cluster with the given replica count. See `stateful_set` for how
 /// immutable fields are handled.
 pub fn apply_with_replicas(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) -> Action {
-    let body = with_cluster_id(
-        with_replicas(&stateful_set(inputs, is_recreation_pending), replicas),
-        inputs.cluster_id,
-    );
-    let placeholders = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Placeholder::ClusterId] };
+    let cluster_id = inputs.context.recorded;
+    let body =
+        with_cluster_id(with_replicas(&stateful_set(inputs, is_recreation_pending), replicas), cluster_id);
+    let placeholders = if cluster_id.is_some() { Vec::new() } else { vec![Placeholder::ClusterId] };
     apply(inputs, &body, placeholders)
 }
 
@@ -170,7 +145,7 @@ pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object 
 /// does not matter.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
-    let joins_first_member = inputs.starts_empty && *window != Window::Bootstrapping;
+    let joins_first_member = inputs.context.starts_empty() && *window != Window::Bootstrapping;
     let token_placeholder = if joins_first_member { Placeholder::LiveToken } else { Placeholder::NewToken };
     let window = with_live_cluster_token(
         desired::window(stack, names, window),
@@ -178,14 +153,15 @@ pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     );
     let mut placeholders =
         if desired::token(&window).is_some() { Vec::new() } else { vec![token_placeholder] };
-    match inputs.data_dir.as_deref() {
+    let data_dir = inputs.context.planned_data_dir();
+    match data_dir.as_deref() {
         None => placeholders.push(Placeholder::DataDir),
         Some(data_dir) if joins_first_member && data_directory::is_named(data_dir) => {
             placeholders.push(Placeholder::LiveDataDir)
         }
         Some(_) => {}
     }
-    apply(inputs, &with_data_directory(window, names, inputs.data_dir.as_deref()), placeholders)
+    apply(inputs, &with_data_directory(window, names, data_dir.as_deref()), placeholders)
 }
 
 pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
@@ -233,11 +209,11 @@ pub fn uid(inputs: &Inputs<'_>, key: &ObjectKey) -> String {
 }
 
 pub fn pvc_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
-    let pvc = inputs.roster.at(ordinal).and_then(|member| member.pvc);
+    let pvc = inputs.context.roster.at(ordinal).and_then(|member| member.pvc);
     pvc.map_or_default(|pvc| pvc.uid.clone())
 }
 
 pub fn pod_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
-    let pod = inputs.roster.at(ordinal).and_then(|member| member.pod);
+    let pod = inputs.context.roster.at(ordinal).and_then(|member| member.pod);
     pod.map_or_default(|pod| pod.uid.clone())
 }

@@ -78,7 +78,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(adopting::adoptions(inputs, is_immediate));
     steps.extend(labelling::pvcs(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
-    let revocation = revocation::steps(inputs.desired, inputs.live, inputs.now);
+    let revocation = revocation::steps(inputs.desired, inputs.live, inputs.context.now);
     steps.extend(revocation.before_issuing);
     steps.extend(certificates_step(inputs, is_immediate));
     steps.extend(revocation.after_issuing);
@@ -303,7 +303,7 @@ fn is_backup_deferred(inputs: &Inputs<'_>) -> bool {
 /// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from
 /// another cluster, where clients are pointed at the Service before any member starts.
 fn is_client_service_deferred(inputs: &Inputs<'_>) -> bool {
-    inputs.resolved_intent.move_source_id().is_none()
+    inputs.context.resolved_intent.move_source_id().is_none()
 }
 
 fn applied_key(action: &Action) -> Option<&ObjectKey> {

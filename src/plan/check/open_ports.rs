@@ -28,9 +28,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         Action::Delete { key: deleted, .. } => *deleted == key,
         _ => false,
     };
-    let Some(step) = plan.steps.iter().position(|step| step.actions.iter().any(changes_policy)) else {
-        return;
-    };
+    let Some(step) = plan.first_step_with(changes_policy) else { return };
     let mut opened = Vec::new();
     for (name, port) in unprotected_ports(desired) {
         let old_port = live_port(desired, live, name).and_then(|old| old.try_into().ok()).unwrap_or(port);

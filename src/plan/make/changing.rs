@@ -64,8 +64,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
         comparison.blocked.extend(hibernate::block_if_changes_pending(context, state, &access));
     }
     access.gives.splice(..0, keys.steps);
-    let (members, findings) = membership::plan_member_changes(context, &state, &inputs, &comparison);
-    findings.add_to(&mut comparison);
+    let members = membership::plan_member_changes(&state, &inputs, &mut comparison);
     let around = StepsAround {
         peer_urls: peer_urls::plan_peer_url_updates(context, &members.moves, &mut comparison),
         upgrade: upgrade::plan_version_change(context, snapshot, &members.moves, &mut comparison),
@@ -75,7 +74,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     if let Some(after) = &after {
         comparison.warnings.extend(watches::warning(&access.disconnected, holders_of_watches(after)));
     }
-    let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
+    let mut plan = Parts { inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::later_versions::add_later_versions(&mut plan, context, after, requested_snapshot);
     plan
 }

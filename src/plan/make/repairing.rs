@@ -47,7 +47,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate_pod_step(&inputs, ordinal));
     } else if scope.involves_members() {
-        plan_member_repair(&mut plan, context, scope, &inputs, &mut comparison);
+        plan_member_repair(&mut plan, scope, &inputs, &mut comparison);
     } else {
         plan.steps = order::steps_for_repair(&inputs, &budget::Schedule::default(), &[]);
     }
@@ -159,13 +159,8 @@ fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
 
 /// Fills in the steps and checks for a repair that involves members. The usual procedures choose the steps, while
 /// `RepairBounds` limits whether the cluster may be resized and which members may join.
-fn plan_member_repair(
-    plan: &mut Draft,
-    context: PlanContext<'_>,
-    scope: &Scope,
-    inputs: &Inputs<'_>,
-    comparison: &mut Comparison,
-) {
+fn plan_member_repair(plan: &mut Draft, scope: &Scope, inputs: &Inputs<'_>, comparison: &mut Comparison) {
+    let context = inputs.context;
     let state = match member_state::state(context, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
@@ -183,8 +178,7 @@ fn plan_member_repair(
         }
         not_known => not_known,
     };
-    let (members, findings) = membership::plan_member_changes(context, &state, inputs, comparison);
-    findings.add_to(comparison);
+    let members = membership::plan_member_changes(&state, inputs, comparison);
     let (checks, failed) = check::run_preflight_checks(
         context,
         &members,
@@ -272,7 +266,7 @@ fn add_still_down_precondition(context: PlanContext<'_>, step: &mut Step) {
 fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
-        let member = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
+        let member = inputs.context.roster.at(inputs.desired.names.ordinal_named(name)?)?;
         if !member.has_started() {
             return None;
         }

@@ -146,7 +146,6 @@ fn is_dropped_by_server(foreign: &Foreign, changes: &[Change]) -> bool {
 
 /// A planner's results, before the steps are put in order.
 pub struct Parts<'a> {
-    pub context: PlanContext<'a>,
     pub inputs: Inputs<'a>,
     pub found: Comparison,
     pub foreign: Vec<Foreign>,
@@ -158,7 +157,8 @@ pub struct Parts<'a> {
 impl Parts<'_> {
     /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings.
     pub fn into_plan(self) -> Draft {
-        let Parts { context, inputs, found, foreign, access, members, around } = self;
+        let Parts { inputs, found, foreign, access, members, around } = self;
+        let context = inputs.context;
         let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
         let Moves { voters, can_lose, complete, .. } = members;
         let steps = order::steps(&inputs, &access, around, &members.moves);

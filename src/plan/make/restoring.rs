@@ -25,7 +25,7 @@ use crate::{
         members::{
             budget,
             member_state::{MemberState, classify_unused_pvc, objects},
-            membership::{DraftMoves, MemberFindings, Moves},
+            membership::{DraftMoves, Moves},
             procedures::{Recreation, Restoring, State},
         },
         model::{context::PlanContext, facts::recorded_cluster},
@@ -62,19 +62,18 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
             None => MemberState::Known(Box::new(state)),
         },
     };
-    let (mut members, findings) = plan_membership(context, intent, &state, &inputs, &comparison);
+    let mut members = plan_membership(intent, &state, &inputs, &mut comparison);
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
     if context.roster.has_quorum() {
         members.to_return =
             if matches!(restored.source, RestoreSource::DataDir(_)) { 0..ORDINALS } else { 0..1 };
     }
-    findings.add_to(&mut comparison);
     let budget = budget::schedule(context, &members.moves, &mut comparison);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::before_restore(desired, observed);
     comparison.warnings.extend(access.warnings.iter().cloned());
-    let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
+    let mut plan = Parts { inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::later_versions::add_later_versions(&mut plan, context, None, snapshot);
     plan.saved = restore::reusable_snapshot(context).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
@@ -82,18 +81,18 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     plan
 }
 
-/// Returns the restore's membership changes and their warnings. The current members' health is not checked, because
-/// their data is about to be replaced.
+/// Returns the restore's membership changes, and adds their findings to `comparison`. The current members' health is
+/// not checked, because their data is about to be replaced.
 fn plan_membership(
-    context: PlanContext<'_>,
     intent: &Intent,
     state: &MemberState,
     inputs: &Inputs<'_>,
-    comparison: &Comparison,
-) -> (Moves, MemberFindings) {
+    comparison: &mut Comparison,
+) -> Moves {
+    let context = inputs.context;
     // When reporting that the data is gone, also explain why the remaining members are unreachable.
     let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
-    let draft = DraftMoves::new(context, state, inputs, comparison, is_data_gone);
+    let draft = DraftMoves::new(state, inputs, comparison, is_data_gone);
     let has_new_ca = lost_ca::creates_client_ca(context.desired, &comparison.issues)
         || lost_ca::locks_clients_out(context.resolved_intent, &comparison.issues);
     let saves_snapshot = state.known().is_some_and(|state| {
@@ -113,7 +112,7 @@ fn plan_membership(
             !restore::ordinals_to_enlarge(context, recreate).is_empty(),
         ),
     ];
-    draft.finish(context.roster.voters(), warnings, Vec::new())
+    draft.finish(comparison, context.roster.voters(), warnings, Vec::new())
 }
 
 /// Builds the input for the restore procedure: what to save first, how the data reaches the first member, and which

@@ -23,7 +23,6 @@ use crate::{
             context::PlanContext,
             facts::{current_data_dir, recorded_cluster, replicas},
         },
-        ownership::adopt_cluster,
         trust::{
             loaded_cas::{self, Outlived},
             lost_ca, rotation,
@@ -185,8 +184,7 @@ fn bootstrapped_state(
         let recorded = member.record.is_some();
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
-    let is_theirs =
-        adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &resolved_intent.adopt).is_some();
+    let is_theirs = context.stateful_set_to_adopt().is_some();
     let mut state = skip_restarts_that_lose_data(State {
         recorded: true,
         quorum,

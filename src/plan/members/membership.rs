@@ -36,36 +36,13 @@ pub struct Moves {
     pub to_return: Range<usize>,
 }
 
-/// The changes, warnings and blocking reasons that member planning adds to the `Comparison`.
-#[derive(Default)]
-pub struct MemberFindings {
-    changes: Vec<Change>,
-    blocked: Vec<Blocked>,
-    failed_read: Option<FailedRead>,
-    warnings: Vec<Warning>,
-}
-
-impl MemberFindings {
-    pub fn add_to(self, found: &mut Comparison) {
-        let MemberFindings { changes, blocked, failed_read, warnings } = self;
-        found.changes.extend(changes);
-        found.blocked.extend(blocked);
-        found.failed_reads.extend(failed_read);
-        found.warnings.extend(warnings);
-    }
-}
-
-/// Plans the member changes for any plan other than a restore.
-pub fn plan_member_changes(
-    context: PlanContext<'_>,
-    state: &MemberState,
-    inputs: &Inputs<'_>,
-    found: &Comparison,
-) -> (Moves, MemberFindings) {
+/// Plans the member changes for any plan other than a restore, and adds their findings to `found`.
+pub fn plan_member_changes(state: &MemberState, inputs: &Inputs<'_>, found: &mut Comparison) -> Moves {
+    let context = inputs.context;
     // Without a quorum, the plan only brings pods back, which needs no response from etcd.
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = context.bootstrapped && !found.cut_off && !is_emergency;
-    let draft = DraftMoves::new(context, state, inputs, found, must_answer);
+    let draft = DraftMoves::new(state, inputs, found, must_answer);
     let is_locked_out = lost_ca::locks_clients_out(context.resolved_intent, &found.issues);
     let warnings = [
         cluster_health::first_member_down_warning(context),
@@ -73,14 +50,14 @@ pub fn plan_member_changes(
         draft.revert_advice(),
     ];
     let unhealthy = cluster_health::health_blockers(context, &draft.moves);
-    draft.finish(state.known().map_or_else(|| context.roster.voters(), State::voters), warnings, unhealthy)
+    let voters = state.known().map_or_else(|| context.roster.voters(), State::voters);
+    draft.finish(found, voters, warnings, unhealthy)
 }
 
 /// Planned moves whose warnings and blocking reasons have not been collected yet.
 pub struct DraftMoves<'a> {
     context: PlanContext<'a>,
     state: &'a MemberState,
-    found: &'a Comparison,
     moves: Vec<Moved>,
     /// Set if planning hit the limit on the number of moves.
     too_many_moves: Option<Blocked>,
@@ -89,17 +66,11 @@ pub struct DraftMoves<'a> {
 
 impl<'a> DraftMoves<'a> {
     /// Plans the moves. If `must_answer` is true and the members could not be queried, no moves are planned.
-    pub fn new(
-        context: PlanContext<'a>,
-        state: &'a MemberState,
-        inputs: &Inputs<'_>,
-        found: &'a Comparison,
-        must_answer: bool,
-    ) -> Self {
+    pub fn new(state: &'a MemberState, inputs: &Inputs<'a>, found: &Comparison, must_answer: bool) -> Self {
+        let context = inputs.context;
         let failed_read = compare::member_query_failure(context.observed, must_answer);
         let is_read = failed_read.is_none() && found.failed_reads.is_empty();
-        let mut draft =
-            DraftMoves { context, state, found, moves: Vec::new(), too_many_moves: None, failed_read };
+        let mut draft = DraftMoves { context, state, moves: Vec::new(), too_many_moves: None, failed_read };
         if let Some(state) = state.known()
             && is_read
             && !facts::is_namespace_terminating(context.desired, &context.observed.live)
@@ -112,47 +83,45 @@ impl<'a> DraftMoves<'a> {
         draft
     }
 
-    /// Combines the caller's `warnings` and `reasons` with the findings common to all plans. `before` is the
-    /// current number of voters.
+    /// Adds the caller's `warnings` and `reasons` to `found`, along with the findings common to all plans. `before` is
+    /// the current number of voters.
     pub fn finish(
         self,
+        found: &mut Comparison,
         before: usize,
         warnings: impl IntoIterator<Item = Option<Warning>>,
         reasons: Vec<Blocked>,
-    ) -> (Moves, MemberFindings) {
+    ) -> Moves {
         let context = self.context;
         let state = self.state.known();
-        let mut findings = MemberFindings { warnings: self.cluster_warnings(), ..MemberFindings::default() };
-        findings.warnings.extend(warnings.into_iter().flatten());
+        // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
+        let too_few = blocked_by_unadopted_stateful_set(context, &self.moves);
+        let mut shared = too_few.map_or_else(|| field_conflicts(context, &self.moves), |reason| vec![reason]);
+        // An object's dry run may already have reported the same conflicts.
+        shared.retain(|reason| !found.blocked.contains(reason));
+        found.warnings.extend(self.cluster_warnings(found.cut_off));
+        found.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
-            findings.warnings.extend(self.remaining_problem_warnings(state));
-            findings.changes = volumes::expansion_changes(context, &state.rollout.small);
+            found.warnings.extend(self.remaining_problem_warnings(state));
+            found.changes.extend(volumes::expansion_changes(context, &state.rollout.small));
         }
-        let mut complete =
-            state.map_or(!self.found.cut_off, |state| needs_no_further_plan(state, &self.moves));
-        if self.may_regain_quorum() {
+        let mut complete = state.map_or(!found.cut_off, |state| needs_no_further_plan(state, &self.moves));
+        if self.may_regain_quorum(&found.changes) {
             complete = false;
             let reasons = self.state.reasons().iter().cloned();
-            findings
+            found
                 .warnings
                 .extend(reasons.map(|reason| reason.into_warning(WarningCode::BlockerAwaitsQuorum)));
         } else {
-            findings.blocked.extend_from_slice(self.state.reasons());
+            found.blocked.extend_from_slice(self.state.reasons());
         }
-        let DraftMoves { found, moves, too_many_moves, failed_read, .. } = self;
-        findings.blocked.extend(too_many_moves.into_iter().chain(reasons));
-        // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
-        let too_few = blocked_by_unadopted_stateful_set(context, &moves);
-        let shared = too_few.map_or_else(|| field_conflicts(context, &moves), |reason| vec![reason]);
-        // An object's dry run may already have reported the same conflicts.
-        findings.blocked.extend(shared.into_iter().filter(|reason| !found.blocked.contains(reason)));
+        let DraftMoves { moves, too_many_moves, failed_read, .. } = self;
+        found.blocked.extend(too_many_moves.into_iter().chain(reasons).chain(shared));
+        found.failed_reads.extend(failed_read);
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
-        findings.warnings.extend(no_fault_tolerance_warning(voters));
+        found.warnings.extend(no_fault_tolerance_warning(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
-        (
-            Moves { moves, voters, can_lose, complete, to_return: 0..0 },
-            MemberFindings { failed_read, ..findings },
-        )
+        Moves { moves, voters, can_lose, complete, to_return: 0..0 }
     }
 
     /// Warns about a member that has not responded since its pod changed. Returns `None` if the plan restarts that
@@ -166,11 +135,11 @@ impl<'a> DraftMoves<'a> {
     }
 
     /// Returns warnings about the existing cluster, such as a deleted journal or settings lost in an adoption.
-    fn cluster_warnings(&self) -> Vec<Warning> {
+    fn cluster_warnings(&self, is_cut_off: bool) -> Vec<Warning> {
         let context = self.context;
         let mut warnings = Vec::from_iter(match self.state {
             MemberState::Known(_) => member_state::inferred_members_warning(context),
-            _ => self.found.cut_off.then(|| {
+            _ => is_cut_off.then(|| {
                 revocation::findings::repair_warning(context.desired, &context.observed.live)
                     .unwrap_or_else(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING))
             }),
@@ -210,7 +179,7 @@ impl<'a> DraftMoves<'a> {
 
     /// Returns true if a lost quorum is the only blocker and the planned object changes might restore quorum. No object
     /// change can help if too many members have lost their data.
-    fn may_regain_quorum(&self) -> bool {
+    fn may_regain_quorum(&self, changes: &[Change]) -> bool {
         let PlanContext { desired, observed, roster, .. } = self.context;
         let MemberState::Blocked(reasons) = self.state else { return false };
         // Recreating a deleted StatefulSet cannot help here. It takes a move, and no moves are planned from a blocked
@@ -221,7 +190,7 @@ impl<'a> DraftMoves<'a> {
                 && Some(&change.key) != gone.as_ref()
                 && !protect::only_adds_prune_protection(change)
         };
-        self.found.changes.iter().any(may_help)
+        changes.iter().any(may_help)
             && restore::may_revive(desired, &observed.live, roster)
             && reasons.iter().all(|reason| reason.is(Code::NoQuorum) || reason.is(Code::NotRunning))
     }

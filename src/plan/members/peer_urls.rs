@@ -113,12 +113,10 @@ pub fn is_switch_in_progress(context: PlanContext<'_>) -> bool {
 
 /// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode, so
 /// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
-fn is_adopting_peer_auto_tls(
-    PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
-) -> bool {
+fn is_adopting_peer_auto_tls(context: PlanContext<'_>) -> bool {
+    let PlanContext { desired, observed, .. } = context;
     let live = &observed.live;
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt);
-    theirs.is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
+    context.stateful_set_to_adopt().is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
         && !adopt_cluster::is_adoption_unstarted(desired, live)
         && adopt_cluster::missing_volume_blocker(desired, live).is_none()
 }

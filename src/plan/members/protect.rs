@@ -12,7 +12,7 @@ use crate::{
 
 /// Returns a step that annotates the unprotected data PVCs, including those of former members.
 pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
-    let exposed = inputs.roster.members().filter_map(|member| {
+    let exposed = inputs.context.roster.members().filter_map(|member| {
         let pvc = member.pvc.filter(|pvc| pvc.prunable && pvc.cluster_id.is_some() && !pvc.terminating)?;
         Some(Action::ProtectPvc { ordinal: member.ordinal, pvc: pvc.name.clone() })
     });

@@ -23,7 +23,7 @@ use crate::{
             facts::{current_data_dir, running_version},
         },
         objects::versions::FROM,
-        ownership::adopt_cluster::{missing_volume_blocker, stateful_set_to_adopt},
+        ownership::adopt_cluster::missing_volume_blocker,
     },
     value::{
         command::Command,
@@ -338,8 +338,8 @@ const WRITE_A_KEY_WARNING: &str = "etcd 3.5 can wrongly mark the newest member a
     3.6. To prevent this, write any key first";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
-fn v2_data_warning(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Warning {
-    let path = match stateful_set_to_adopt(desired, &observed.live, &resolved_intent.adopt) {
+fn v2_data_warning(context @ PlanContext { desired, observed, .. }: PlanContext<'_>) -> Warning {
+    let path = match context.stateful_set_to_adopt() {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => Some(
             desired.names.data_path(&desired.names.member(0), &current_data_dir(desired, &observed.live)),

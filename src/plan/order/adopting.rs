@@ -18,7 +18,7 @@ pub fn adoptions(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bool) 
 /// Returns true if adopting `key` must wait until the bootstrap has finished. This only applies to the client
 /// Service, so that clients cannot write to a cluster that might be bootstrapped again.
 pub fn must_wait_for_bootstrap(inputs: &Inputs<'_>, key: &ObjectKey) -> bool {
-    let bootstrapped = inputs.cluster_id.is_some() && is_sealed(inputs);
+    let bootstrapped = inputs.context.recorded.is_some() && is_sealed(inputs);
     *key == inputs.desired.names.client_service() && inputs.adopting.contains_key(key) && !bootstrapped
 }
 

@@ -10,12 +10,12 @@ use crate::{
 };
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
-    let Inputs { desired, live, resolved_intent, cluster_id, .. } = inputs;
+    let Inputs { context, desired, live, .. } = inputs;
     let mut steps = Vec::new();
-    if adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt).is_some() {
-        steps.extend(addresses::update_peer_url_steps(live, inputs.roster));
+    if context.stateful_set_to_adopt().is_some() {
+        steps.extend(addresses::update_peer_url_steps(live, context.roster));
         if adopt_cluster::is_adoption_unstarted(desired, live)
-            && let Some(cluster_id) = *cluster_id
+            && let Some(cluster_id) = context.recorded
         {
             if inputs.snapshot.is_owed() {
                 steps.push(Step::snapshot());
@@ -32,8 +32,8 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
 
 /// Builds the step that disarms the other tool's stop hooks, which would remove a member when its pod stops.
 fn disable_prestop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
-    let armed =
-        inputs.roster.members().filter(|member| member.pod.and_then(stop_hooks::how_to_disarm).is_some());
+    let members = inputs.context.roster.members();
+    let armed = members.filter(|member| member.pod.and_then(stop_hooks::how_to_disarm).is_some());
     let armed: Vec<(usize, String)> = armed.map(|member| (member.ordinal, member.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(

@@ -20,7 +20,7 @@ pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
         }
         Some(Action::LabelPvc { key: inputs.desired.names.pvc(member.ordinal), uid: pvc.uid.clone(), patch })
     };
-    let actions: Vec<Action> = inputs.roster.members().filter_map(label).collect();
+    let actions: Vec<Action> = inputs.context.roster.members().filter_map(label).collect();
     let title = format!("set the labels and annotations of {}", count(actions.len(), "PVC"));
     (!actions.is_empty()).then(|| Step::new(title, actions))
 }

@@ -113,7 +113,7 @@ fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstPvc) -> Step {
 }
 
 fn is_first_pvc_terminating(inputs: &Inputs<'_>) -> bool {
-    inputs.roster.at(0).and_then(|member| member.pvc).is_some_and(|pvc| pvc.terminating)
+    inputs.context.roster.at(0).and_then(|member| member.pvc).is_some_and(|pvc| pvc.terminating)
 }
 
 fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {

@@ -173,18 +173,18 @@ fn add_learner_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed:
 fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
     if before.in_pods {
         // Only the pod that the journal recorded can hold old data.
-        let record = inputs.roster.at(ordinal)?.record?;
+        let record = inputs.context.roster.at(ordinal)?.record?;
         return Some(Precondition::PvcIsNot { ordinal, uid: record.pvc_uid.clone() });
     }
     match before.pvcs.get(&ordinal) {
         // Do not require the PVC to be absent, because the StatefulSet controller may have created an empty PVC.
-        None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_pvc) => return None,
+        None if inputs.context.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_pvc) => return None,
         None => return Some(Precondition::PvcAbsent { ordinal }),
         // The old data is in a different directory, so the member will not see it.
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
-    let deleted = inputs.resolved_intent.replace.get(&inputs.desired.names.member(ordinal));
+    let deleted = inputs.context.resolved_intent.replace.get(&inputs.desired.names.member(ordinal));
     let deleted = deleted.map_or_else(|| Some(pvc_uid(inputs, ordinal)), |old| old.pvc_uid.clone());
     deleted.map(|uid| Precondition::PvcIsNot { ordinal, uid })
 }

@@ -146,7 +146,7 @@ fn recreate_pod_with_empty_volume_step(inputs: &Inputs<'_>, before: &State, ordi
 }
 
 fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
-    let peer_url = inputs.roster.unknown().find(|member| member.id == id);
+    let peer_url = inputs.context.roster.unknown().find(|member| member.id == id);
     let peer_url = peer_url.and_then(|member| member.peer_urls.first()).cloned().unwrap_or_default();
     let action = Action::RemoveMember {
         name: peer_url.clone(),

@@ -68,7 +68,7 @@ impl Move for Resize {
         let ordinal = self.0;
         let key = inputs.desired.names.pvc(ordinal);
         let size = inputs.desired.stack.storage.size;
-        let pvc = inputs.roster.at(ordinal).and_then(|member| member.pvc);
+        let pvc = inputs.context.roster.at(ordinal).and_then(|member| member.pvc);
         let has = pvc.and_then(|pvc| pvc.requested.filter(|asked| *asked < size).or(pvc.capacity));
         let from = has.map_or_default(|has| format!("{has} -> "));
         let uid = pvc_uid(inputs, ordinal);

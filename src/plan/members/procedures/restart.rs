@@ -206,7 +206,7 @@ fn may_restart_precondition(before: &State, ordinal: usize) -> Precondition {
 
 fn restart_action(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let name = inputs.desired.names.member(ordinal);
-    let asked = inputs.resolved_intent.restart.get(&name) == Some(&pod_uid(inputs, ordinal));
+    let asked = inputs.context.resolved_intent.restart.get(&name) == Some(&pod_uid(inputs, ordinal));
     let why = match (asked, before.rollout.resizing.contains(&ordinal)) {
         _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
         _ if before.rollout.grows_first.contains(&ordinal) => RestartReason::Volume,

@@ -87,23 +87,18 @@ impl Move for Restore {
             Phase::MoveIn => {
                 Some(Restoring { to_move: remaining.to_move[1..].to_vec(), ..remaining.clone() })
             }
-            Phase::RestoreSnapshot => {
-                state.has_data = true;
-                state.window = Some(Window::Sealed);
-                None
-            }
-            // No member was ever recorded for the earlier directory, so treat the directory like a newly restored
-            // snapshot.
-            Phase::SwitchBack(members) if members.is_empty() => {
-                state.has_data = true;
-                state.window = Some(Window::Sealed);
-                None
-            }
-            Phase::SwitchBack(members) => {
+            Phase::SwitchBack(members) if !members.is_empty() => {
                 state.recorded = true;
                 state.window = Some(Window::Sealed);
                 state.sick.extend(&state.lost);
                 state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
+                None
+            }
+            // If no member was ever recorded for the earlier directory, treat the directory like a newly restored
+            // snapshot.
+            Phase::RestoreSnapshot | Phase::SwitchBack(_) => {
+                state.has_data = true;
+                state.window = Some(Window::Sealed);
                 None
             }
         };
@@ -117,8 +112,10 @@ impl Move for Restore {
             Phase::ReadVolumes => read_volumes_step(inputs, remaining, before.has_pods),
             Phase::DeletePvcs => delete_pvcs_step(inputs, remaining),
             Phase::DeleteStatefulSet => delete_stateful_set_step(inputs),
-            Phase::MoveIn => move_in::step(inputs.desired, inputs.resolved_intent, remaining.to_move[0]),
-            Phase::RestoreSnapshot if inputs.resolved_intent.move_source_id().is_some() => {
+            Phase::MoveIn => {
+                move_in::step(inputs.desired, inputs.context.resolved_intent, remaining.to_move[0])
+            }
+            Phase::RestoreSnapshot if inputs.context.resolved_intent.move_source_id().is_some() => {
                 switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
             Phase::RestoreSnapshot if remaining.restored.is_rebuild() => rebuild_step(inputs, remaining),
@@ -148,10 +145,10 @@ fn volume_readers(
     ordinals: &BTreeSet<usize>,
     has_pods: bool,
 ) -> BTreeMap<String, Object> {
-    let Inputs { desired, live, roster, .. } = inputs;
+    let Inputs { context, desired, live, .. } = inputs;
     let data_dir = current_data_dir(desired, live);
     let pod = |ordinal: &usize| {
-        let pod = roster.at(*ordinal).and_then(|member| member.pod);
+        let pod = context.roster.at(*ordinal).and_then(|member| member.pod);
         let is_mounted = has_pods && pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating);
         (
             desired.names.member(*ordinal),
@@ -186,8 +183,10 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
 fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let keys = || remaining.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.pvc(*ordinal)));
     let all = keys().map(|(_, key)| key.to_string()).collect::<Vec<_>>().join(", ");
-    let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|member| member.volume_is_gone());
-    let title = match remaining.to_delete.iter().all(is_gone) {
+    let is_gone =
+        |ordinal: &usize| inputs.context.roster.at(*ordinal).is_some_and(|member| member.volume_is_gone());
+    let are_all_gone = remaining.to_delete.iter().all(is_gone);
+    let title = match are_all_gone {
         true => format!("delete {all} and its data, because its volume was deleted"),
         false => format!("delete {all} with the old data, because the volumes cannot grow"),
     };
@@ -195,7 +194,7 @@ fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
         title,
         keys().map(|(ordinal, key)| Action::Delete { key, uid: pvc_uid(inputs, ordinal) }).collect(),
     )
-    .requires((!remaining.to_delete.iter().all(is_gone)).then_some(Precondition::SnapshotReadable))
+    .requires((!are_all_gone).then_some(Precondition::SnapshotReadable))
     .costing(keys().map(|(_, key)| Cost::DataLoss { pvc: key.name }))
 }
 
@@ -236,7 +235,8 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let desired = inputs.desired;
     let names = &inputs.desired.names;
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
-    let pod = backup_choice::restore_pod(desired, inputs.live, inputs.resolved_intent.restored_backup());
+    let pod =
+        backup_choice::restore_pod(desired, inputs.live, inputs.context.resolved_intent.restored_backup());
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
     switch_directory_step(
         inputs,
@@ -267,8 +267,8 @@ fn switch_to_previous_directory_step(
 ) -> Step {
     // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
-        let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);
-        object.body["metadata"]["annotations"][DATA_DIR] = inputs.data_dir.as_deref().into();
+        let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.context.recorded);
+        object.body["metadata"]["annotations"][DATA_DIR] = inputs.context.planned_data_dir().into();
         let expects = Expects::Uid(pvc_uid(inputs, *ordinal));
         Action::Apply { object, expects, placeholders: Vec::new(), take: Vec::new() }
     };

@@ -177,7 +177,7 @@ pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Act
     Action::RemoveMember {
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),
-        id: inputs.roster.at(ordinal).and_then(MemberFacts::id),
+        id: inputs.context.roster.at(ordinal).and_then(MemberFacts::id),
         hand_over: if is_left_behind { Vec::new() } else { before.leader_candidates(ordinal) },
     }
 }

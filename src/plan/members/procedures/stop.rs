@@ -39,13 +39,14 @@ impl Move for StopAll {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let names = &inputs.desired.names;
+        let roster = inputs.context.roster;
         let to_stop =
-            inputs.roster.members().filter(|member| member.pod.is_some() || member.ordinal < before.replicas);
+            roster.members().filter(|member| member.pod.is_some() || member.ordinal < before.replicas);
         let ordinals: Vec<usize> = to_stop.map(|member| member.ordinal).collect();
         let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
-        let has_quorum = inputs.roster.has_quorum()
-            || inputs.roster.serves_unseen()
-            || inputs.roster.members().any(|member| member.is_ready_without_client_port());
+        let has_quorum = roster.has_quorum()
+            || roster.serves_unseen()
+            || roster.members().any(|member| member.is_ready_without_client_port());
         let cost = |member| if has_quorum { Cost::Downtime { member } } else { Cost::Restart { member } };
         let how_long =
             self.downtime.as_ref().map_or("until they start again".to_owned(), |time| format!("for {time}"));
@@ -53,7 +54,7 @@ impl Move for StopAll {
             if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
         let staged = self.staged.clone().map(|pod| Precondition::SnapshotStaged { pod });
         let object = with_replicas(&with_live_membership_fields(inputs, &inputs.desired.stateful_set), 0);
-        let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, &object.key);
+        let take = field_owner::fields_to_take(inputs.live, inputs.context.resolved_intent, &object.key);
         let expects = expected_identity(inputs, &object.key);
         let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
         let title = format!("stop {}, and wait until {pods} gone{tail}", members.join(", "));
