@@ -54,6 +54,15 @@ pub fn snapshot(cluster: u64, hours: i64) -> StoredSnapshot {
     }
 }
 
+pub fn unproven(cluster: u64, hours: i64) -> StoredSnapshot {
+    StoredSnapshot { proven_at: None, ..snapshot(cluster, hours) }
+}
+
+/// Returns a snapshot of cluster 1 that the install has saved.
+pub fn saved_by(install: &Install, hours: i64) -> StoredSnapshot {
+    StoredSnapshot { marks: Vec::from_iter(install.mark(Id(1))), ..snapshot(1, hours) }
+}
+
 /// Returns an install that knows these cluster IDs to be random, and so owns their unmarked backups.
 pub fn install(id: &str, random_clusters: &[u64]) -> Install {
     Install { id: Some(id.to_owned()), random_cluster_ids: random_clusters.iter().copied().map(Id).collect() }
@@ -67,7 +76,8 @@ pub fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
 
-fn catalog(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Catalog {
+/// Takes the snapshots newest first.
+pub fn catalog(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Catalog {
     Catalog::new(snapshots.to_vec(), timelines.to_vec(), None)
 }
 
@@ -162,14 +172,13 @@ fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
     let latest = |all: &[StoredSnapshot]| {
         catalog(all, &[]).resolve_latest().map(|latest| latest.map(|backup| backup.path)).map_err(drop)
     };
-    let unproven = StoredSnapshot { proven_at: None, ..snapshot(1, 3) };
-    assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
+    assert_eq!(latest(&[unproven(1, 3), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
     assert_eq!(
         latest(&[StoredSnapshot { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]),
         Ok(Some("1-2".into()))
     );
-    assert_eq!(latest(std::slice::from_ref(&unproven)), Ok(None));
-    let unreadable = StoredSnapshot { unreadable: Some("AccessDenied".into()), ..unproven };
+    assert_eq!(latest(&[unproven(1, 3)]), Ok(None));
+    let unreadable = StoredSnapshot { unreadable: Some("AccessDenied".into()), ..unproven(1, 3) };
     assert!(catalog(&[unreadable.clone(), snapshot(1, 2)], &[]).known.unread.is_some());
     for newer in [snapshot(2, 3), StoredSnapshot { revision: 50, ..snapshot(1, 3) }, unreadable] {
         assert_eq!(latest(&[newer, snapshot(1, 2)]), Err(()));
@@ -178,12 +187,7 @@ fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
 
 #[test]
 fn log_replay_prefers_a_proven_base_snapshot_to_a_newer_unproven_one() {
-    let snapshots = [
-        snapshot(1, 4),
-        StoredSnapshot { proven_at: None, ..snapshot(1, 3) },
-        snapshot(1, 2),
-        snapshot(2, 3),
-    ];
+    let snapshots = [snapshot(1, 4), unproven(1, 3), snapshot(1, 2), snapshot(2, 3)];
     let all = catalog(&snapshots, &[timeline(1, 1, 5)]);
     assert_eq!(
         [350, 400].map(|revision| all.base_for(&all.timelines[0], Point::Revision(revision))),

@@ -1,6 +1,6 @@
 //! Which snapshots the user may delete, and which are deleted to make room on a full PVC.
 
-use super::choosing::{at, install, snapshot, timeline};
+use super::choosing::{at, catalog, install, saved_by, snapshot, timeline, unproven};
 use crate::{
     backup::{
         log::{
@@ -28,16 +28,9 @@ fn just_restored() -> Catalog {
 
 #[test]
 fn newest_proven_snapshot_of_the_location_and_of_the_install_cannot_be_deleted() {
-    let saved = |id, hours| StoredSnapshot {
-        marks: Vec::from_iter(install(id, &[]).mark(Id(1))),
-        ..snapshot(1, hours)
-    };
+    let saved = |id, hours| saved_by(&install(id, &[]), hours);
     let unproven = StoredSnapshot { proven_at: None, ..saved("a", 5) };
-    let all = Catalog::new(
-        vec![unproven, saved("b", 4), saved("a", 3), saved("a", 2), saved("c", 1)],
-        Vec::new(),
-        None,
-    );
+    let all = catalog(&[unproven, saved("b", 4), saved("a", 3), saved("a", 2), saved("c", 1)], &[]);
     let newest = Some(Needed::NewestProven);
     let deleter = Deleter { install: Some(&install("a", &[])), since: None, now: at(6) };
     assert_eq!(needs(&all, deleter), [None, newest, newest, None, None]);
@@ -46,18 +39,14 @@ fn newest_proven_snapshot_of_the_location_and_of_the_install_cannot_be_deleted()
 
 #[test]
 fn snapshots_that_the_change_log_needs_cannot_be_deleted() {
-    let unproven = |hours| StoredSnapshot { proven_at: None, ..snapshot(1, hours) };
-    let all = Catalog::new(
-        vec![unproven(8), snapshot(1, 6), snapshot(1, 4), snapshot(1, 2)],
-        vec![timeline(1, 1, 9)],
-        None,
-    );
+    let all =
+        catalog(&[unproven(1, 8), snapshot(1, 6), snapshot(1, 4), snapshot(1, 2)], &[timeline(1, 1, 9)]);
     let by_log = Some(Needed::ByChangeLog);
     let deleter = Deleter { install: None, since: Some(at(5)), now: at(9) };
     assert_eq!(needs(&all, deleter), [by_log, Some(Needed::NewestProven), by_log, None]);
 
     // Even without `continuous`, a log with the newest writes keeps its last base.
-    let two_bases = Catalog::new(vec![unproven(4), unproven(2)], vec![timeline(1, 1, 9)], None);
+    let two_bases = catalog(&[unproven(1, 4), unproven(1, 2)], &[timeline(1, 1, 9)]);
     let deleter = Deleter { since: None, ..deleter };
     assert_eq!(needs(&two_bases, deleter), [None, None]);
     assert_eq!(needs(&two_bases.without(&["1-2"]), deleter), [Some(Needed::OnlyBase)]);
@@ -80,8 +69,7 @@ fn restored_snapshot_stays_until_the_restored_cluster_has_a_backup() {
 
 #[test]
 fn full_pvc_is_never_pruned_below_keep() {
-    let unproven = StoredSnapshot { proven_at: None, ..snapshot(1, 4) };
-    let all = Catalog::new(vec![unproven, snapshot(1, 3), snapshot(1, 2), snapshot(1, 1)], Vec::new(), None);
+    let all = catalog(&[unproven(1, 4), snapshot(1, 3), snapshot(1, 2), snapshot(1, 1)], &[]);
     let deleted = |keep, random: &[u64]| {
         let retention = Retention { keep, ..Retention::default() };
         retention.outdated_before_upload(&all, &install("a", random), at(5)).len()

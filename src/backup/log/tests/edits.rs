@@ -8,7 +8,7 @@ use proptest::{collection::vec, option, prelude::*, sample::select, test_runner:
 
 use super::{
     choosing::{at, install, snapshot},
-    retention::{catalog, policy},
+    retention::{catalog, day, policy},
 };
 use crate::{
     backup::{
@@ -73,10 +73,6 @@ fn stack(settings: Option<Settings>) -> Desired {
     desired(&parse_applied_stack(&file).unwrap())
 }
 
-fn day_of(time: Timestamp) -> i64 {
-    time.as_second() / 86_400
-}
-
 struct History {
     now: Timestamp,
     live: Live,
@@ -116,8 +112,7 @@ impl History {
         let newest = StoredSnapshot { saved_at: self.now, decryption, ..snapshot(1, number) };
         let lifetime = policy.keep.map(|keep| SignedDuration::from_hours(i64::from(keep) * hours));
         self.promised.insert(name(&newest).to_owned(), lifetime.map_or(Timestamp::MAX, |age| self.now + age));
-        if let Some(last_of_day) = self.bucket.last().filter(|last| day_of(last.saved_at) < day_of(self.now))
-        {
+        if let Some(last_of_day) = self.bucket.last().filter(|last| day(last.saved_at) < day(self.now)) {
             let until = last_of_day.saved_at + SignedDuration::from_hours(24 * (i64::from(self.daily) - 1));
             self.promised
                 .entry(name(last_of_day).to_owned())

@@ -2,7 +2,7 @@
 
 use std::assert_matches;
 
-use super::choosing::{at, install, snapshot, timeline};
+use super::choosing::{at, install, saved_by, snapshot, timeline, unproven};
 use crate::{
     backup::{
         log::{
@@ -20,11 +20,6 @@ use crate::{
 };
 
 const KEEP_ONE: Retention = Retention { keep: Some(1), keep_daily: None, since: None, held: Vec::new() };
-
-/// Returns a snapshot of cluster 1 that the install has saved.
-fn saved_by(install: &Install, hours: i64) -> StoredSnapshot {
-    StoredSnapshot { marks: Vec::from_iter(install.mark(Id(1))), ..snapshot(1, hours) }
-}
 
 fn streamed_by(install: &Install, from: i64, to: i64) -> Timeline {
     let notes = vec![Note::Began(Origin::First), Note::Install(install.mark(Id(1)).unwrap())];
@@ -129,7 +124,7 @@ fn install_prunes_only_its_own_timelines() {
 
 #[test]
 fn latest_mentions_a_newer_unusable_file_and_an_install_that_it_takes_for_a_predecessor() {
-    let truncated = StoredSnapshot { proven_at: None, unusable: Some("truncated".into()), ..snapshot(1, 3) };
+    let truncated = StoredSnapshot { unusable: Some("truncated".into()), ..unproven(1, 3) };
     let all = catalog(&[saved_by(&install("a", &[1]), 1), saved_by(&install("b", &[1]), 2), truncated], &[]);
     let latest = all.resolve_latest().unwrap().unwrap();
     let notes = all.describe_skipped_backups(Some(&latest));

@@ -2,7 +2,7 @@
 
 use std::assert_matches;
 
-use super::choosing::{at, snapshot};
+use super::choosing::{at, snapshot, unproven};
 use crate::{
     backup::{
         log::{Error, catalog::Catalog},
@@ -32,7 +32,7 @@ fn restored_at(hours: i64) -> Option<Choice> {
 
 #[test]
 fn latest_takes_an_unproven_snapshot_only_if_it_is_the_final_one_of_a_destroy() {
-    let all = [StoredSnapshot { proven_at: None, ..snapshot(1, 2) }, snapshot(1, 1)];
+    let all = [unproven(1, 2), snapshot(1, 1)];
     assert_eq!(latest(&catalog(&all, None, None)), "1-1");
     assert_eq!(latest(&catalog(&all, Some(3), None)), "1-2");
 

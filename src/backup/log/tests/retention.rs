@@ -137,7 +137,7 @@ fn job() -> impl Strategy<Value = Job> {
     )
 }
 
-fn day(time: Timestamp) -> i64 {
+pub fn day(time: Timestamp) -> i64 {
     time.as_second().div_euclid(86_400)
 }
 
