@@ -247,12 +247,7 @@ mod tests {
             outdated(&all, cluster_id, keep).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
         assert_eq!(
-            [
-                outdated_revisions("a", 1),
-                outdated_revisions("a", 2),
-                outdated_revisions("a", 3),
-                outdated_revisions("a", 4)
-            ],
+            [1, 2, 3, 4].map(|keep| outdated_revisions("a", keep)),
             [vec![4, 3, 2, 1], vec![2, 1], vec![], vec![]]
         );
         assert!(

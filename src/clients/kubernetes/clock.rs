@@ -95,14 +95,9 @@ mod tests {
 
     #[test]
     fn skew_within_the_round_trip_is_not_corrected() {
-        assert_eq!(
-            [
-                correction_after_response(0, 0),
-                correction_after_response(0, 999),
-                correction_after_response(0, 4000)
-            ],
-            [0; 3]
-        );
+        for ahead in [0, 999, 4000] {
+            assert_eq!(correction_after_response(0, ahead), 0, "{ahead}");
+        }
         assert_eq!(correction_after_response(-7_200_000, 7_201_000), -7_200_000);
     }
 

@@ -397,12 +397,9 @@ fn only_clients_trust_the_root_of_an_imported_ca() {
 
 #[test]
 fn leaf_that_ends_with_its_ca_ignores_the_requested_days() {
-    let ca = self_signed_ca(&request("ca", Usage::Ca, 3650), NOW).unwrap();
+    let ca = new_ca("ca");
     let wanted = Request { ends_with_ca: true, ..request("root", Usage::Client, 365) };
     let issued = leaf(&wanted, &ca, NOW + SignedDuration::from_hours(100 * 24)).unwrap();
-    let expiry = |pair: &Pair| {
-        let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
-        facts::parse(&der).unwrap().validity().not_after
-    };
+    let expiry = |pair: &Pair| facts_of(pair, None).unwrap().not_after;
     assert_eq!(expiry(&issued), expiry(&ca));
 }

@@ -228,7 +228,7 @@ mod tests {
 
     #[track_caller]
     fn assert_unapproved(outcome: Result<String, Unapproved>, because: &str) -> &'static str {
-        let Unapproved { reason, help } = outcome.expect_err("it is refused");
+        let Unapproved { reason, help } = outcome.expect_err(because);
         assert!(reason.contains(because), "{reason}");
         help
     }
@@ -280,36 +280,18 @@ mod tests {
 
     #[test]
     fn stale_dismissed_and_self_approvals_do_not_count() {
-        let approved_digest = |review: Review| approved_digest(&request(), &[note()], &[review]);
-        assert_unapproved(approved_digest(Review { at: Some(at(20)), ..valid_approval() }), "approve again");
-        assert_unapproved(
-            approved_digest(Review { of: Some("9be2f10".into()), ..valid_approval() }),
-            "approved 9be2f10",
-        );
-        assert_unapproved(
-            approved_digest(Review { of: None, ..valid_approval() }),
-            "the approval is unknown",
-        );
-        assert_unapproved(
-            approved_digest(Review { at: None, ..valid_approval() }),
-            "the approval is unknown",
-        );
-        assert_unapproved(
-            approved_digest(Review { by: "ann".into(), ..valid_approval() }),
-            "also opened the request",
-        );
-        assert_unapproved(
-            approved_digest(Review { by: "bot".into(), ..valid_approval() }),
-            "also wrote the comment",
-        );
-        assert_unapproved(
-            approved_digest(Review { verdict: Verdict::Withdrawn, ..valid_approval() }),
-            "nobody",
-        );
+        for (review, because) in [
+            (Review { at: Some(at(20)), ..valid_approval() }, "approve again"),
+            (Review { of: Some("9be2f10".into()), ..valid_approval() }, "approved 9be2f10"),
+            (Review { of: None, ..valid_approval() }, "the approval is unknown"),
+            (Review { at: None, ..valid_approval() }, "the approval is unknown"),
+            (Review { by: "ann".into(), ..valid_approval() }, "also opened the request"),
+            (Review { by: "bot".into(), ..valid_approval() }, "also wrote the comment"),
+            (Review { verdict: Verdict::Withdrawn, ..valid_approval() }, "nobody"),
+        ] {
+            assert_unapproved(approved_digest(&request(), &[note()], &[review]), because);
+        }
         let rejected = Request { is_rejected: true, ..request() };
-        assert_unapproved(
-            super::tests::approved_digest(&rejected, &[note()], &[valid_approval()]),
-            "closed without",
-        );
+        assert_unapproved(approved_digest(&rejected, &[note()], &[valid_approval()]), "closed without");
     }
 }

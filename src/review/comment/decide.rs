@@ -133,15 +133,15 @@ mod tests {
 
     fn marker(run: i64) -> Marker {
         let run = Timestamp::from_second(run).unwrap();
-        let mentioned = |target: &str| Mentioned {
+        let mentioned = Mentioned {
             file: "orders.toml".into(),
             stack: Some("orders".into()),
-            target: Some(target.into()),
+            target: Some("prod/etcd-orders".into()),
             plan: Some("7f3a".into()),
         };
         Marker {
             name: "orders.toml".into(),
-            stacks: vec![mentioned("prod/etcd-orders")],
+            stacks: vec![mentioned],
             head: None,
             base: None,
             run,
