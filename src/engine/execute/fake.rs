@@ -70,8 +70,6 @@ pub struct FakeState {
     pub journal: Journal,
     /// Whether another run has taken the lock, so that `hold_lock` fails.
     pub is_lock_lost: bool,
-    /// The result of a TLS handshake with each member's client or peer port.
-    pub handshakes: BTreeMap<(usize, Side), Handshake>,
     /// The parts of the StatefulSet that a test needs.
     pub set: Value,
     /// The changes that the run has made, in order.
@@ -251,8 +249,12 @@ impl World for Fake {
         fn adopt(&Object, &str, Option<&str>) -> ();
         fn remove_at(&ObjectKey, &str, &str, &str) -> ();
         fn take_out(&str, &str, &BTreeSet<String>) -> ();
+        fn hide_helm_release(&str, &str) -> ();
+        fn run_in(usize, &str, &str) -> ();
         fn delete_as_read(&Object) -> ();
         fn release(&Object) -> ();
+        fn orphan(&ObjectKey, &str, &str) -> ();
+        fn grow(&ObjectKey, &str, &str, Quantity) -> ();
         fn annotate(&ObjectKey, &str, &BTreeMap<String, String>) -> ();
         fn patch_metadata(&ObjectKey, &str, &Value) -> ();
         fn record_certificates(&[crate::value::revocation::ClientCertificate]) -> ();
@@ -261,6 +263,7 @@ impl World for Fake {
         fn bind(&Binding, Binds) -> ();
         fn issue(&Object, &Request, Option<&ObjectKey>, Option<&str>, Writes, &[Conflict]) -> ();
         fn free_bytes(usize) -> u64;
+        fn change_auth(usize, &access::Change, Option<&SecretVersion>) -> ();
         fn keys_to_write(usize, &KeyRestore) -> Vec<KeyWrite>;
         fn changed_keys(usize, &KeyRestore) -> BTreeSet<Key>;
         fn write_keys(usize, &[KeyWrite]) -> Vec<bool>;
@@ -364,32 +367,12 @@ impl World for Fake {
         Ok(())
     }
 
-    async fn hide_helm_release(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
-        self.state().log.push(format!("set {release} aside"));
-        Ok(())
-    }
-
-    async fn run_in(&self, ordinal: usize, _container: &str, _script: &str) -> Result<(), Failure> {
-        self.state().log.push(format!("run a script in orders-{ordinal}"));
-        Ok(())
-    }
-
     async fn neighbours(&self) -> Lookup<Neighbours> {
         Lookup::Found(Neighbours::default())
     }
 
-    async fn orphan(&self, key: &ObjectKey, _uid: &str, _version: &str) -> Result<(), Failure> {
-        self.state().log.push(format!("orphan {}", key.name));
-        Ok(())
-    }
-
-    async fn grow(&self, key: &ObjectKey, _uid: &str, _version: &str, size: Quantity) -> Result<(), Failure> {
-        self.state().log.push(format!("grow {} to {size}", key.name));
-        Ok(())
-    }
-
-    async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
-        self.state().handshakes.get(&(ordinal, side)).cloned()
+    async fn handshake(&self, _ordinal: usize, _side: Side) -> Option<Handshake> {
+        None
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
@@ -465,16 +448,6 @@ impl World for Fake {
             | Change::Defragment
             | Change::Downgrade(_) => return unsupported(),
         }
-        Ok(())
-    }
-
-    async fn change_auth(
-        &self,
-        via: usize,
-        change: &access::Change,
-        _: Option<&SecretVersion>,
-    ) -> Result<(), Failure> {
-        self.state_if_serving(via)?.log.push(change.to_string());
         Ok(())
     }
 
