@@ -313,12 +313,15 @@ mod tests {
         value::member::{Id, Role},
     };
 
+    fn check(fake: &Fake, wait: &Wait) -> Result<Missing, Halt> {
+        fake.run(async |run| run.check_wait_condition(wait).await)
+    }
+
     /// Deletion is not immediate. A PVC remains while it is in use, and a pod remains until its kubelet stops it.
     #[test]
     fn deletion_waits_tell_old_and_new_objects_apart_by_uid() {
         let fake = Fake::of(3);
-        let lacks =
-            |wait: &Wait| fake.run(async |run| run.check_wait_condition(wait).await).unwrap().is_some();
+        let lacks = |wait: &Wait| check(&fake, wait).unwrap().is_some();
         let peer_url = fake.names.peer_url(1);
         let [gone, pvc_gone, emptied, restarted] = [
             Wait::Gone { ordinal: 1 },
@@ -350,9 +353,7 @@ mod tests {
     #[test]
     fn bootstrap_waits_until_the_first_pod_is_ready() {
         let fake = Fake::of(1);
-        let lacks = || {
-            fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await).unwrap()
-        };
+        let lacks = || check(&fake, &Wait::Bootstrapped { ordinal: 0 }).unwrap();
         assert_eq!(lacks(), None);
         fake.state().pods.get_mut(&0).unwrap().ready = false;
         assert_eq!(lacks(), Some((0, "orders-0 to be Ready".to_owned())));
@@ -362,7 +363,7 @@ mod tests {
     fn corrupt_alarm_in_restored_data_fails_the_run_immediately() {
         let fake = Fake::of(1);
         fake.raise_alarm(2, "CORRUPT");
-        let ended = fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await);
+        let ended = check(&fake, &Wait::Bootstrapped { ordinal: 0 });
         assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
     }
 
@@ -378,8 +379,7 @@ mod tests {
     fn auth_error_after_a_restore_fails_the_run_unless_the_pod_is_outdated() {
         let fake = Fake::of(1);
         fake.state().requires_auth = true;
-        let lacks =
-            || fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await);
+        let lacks = || check(&fake, &Wait::Bootstrapped { ordinal: 0 });
         fake.set_observed_template(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
         assert!(format!("{:?}", lacks()).contains("has auth enabled"));
@@ -401,7 +401,7 @@ mod tests {
             change(&mut fake.state());
             let peer_url = fake.names.peer_url(1);
             let wait = Wait::Restarted { ordinal: 1, peer_url, pod_uid: "pod-1".into() };
-            fake.run(async |run| run.check_wait_condition(&wait).await).unwrap().map(|(_, missing)| missing)
+            check(&fake, &wait).unwrap().map(|(_, missing)| missing)
         };
         assert_eq!(lacks(&|_| {}), None);
         let table: [(&Change, &str); 5] = [
@@ -436,7 +436,7 @@ mod tests {
         }
         let lacks = |ordinals: &[usize]| {
             let wait = Wait::Back { ordinals: ordinals.to_vec() };
-            fake.run(async |run| run.check_wait_condition(&wait).await).unwrap()
+            check(&fake, &wait).unwrap()
         };
         assert_eq!(lacks(&[0, 1, 2, 3]), None);
         fake.state().pods.get_mut(&1).unwrap().ready = false;

@@ -288,6 +288,7 @@ mod tests {
 
     use super::*;
     use crate::{
+        desired::Names,
         engine::execute::fake::{Fake, FakeState},
         value::member::Id,
     };
@@ -298,6 +299,10 @@ mod tests {
 
     fn may_restart(ordinal: usize) -> Precondition {
         Precondition::MayRestart { ordinal, full: false, unreachable: false }
+    }
+
+    fn may_remove(ordinal: usize) -> Precondition {
+        Precondition::Removable { peer_url: Names::for_tests().peer_url(ordinal) }
     }
 
     type Change = fn(&mut FakeState);
@@ -344,10 +349,7 @@ mod tests {
 
     #[test]
     fn corrupt_alarm_only_allows_removing_the_corrupt_member() {
-        let removable = |fake: &Fake, ordinal| {
-            run_precondition_check(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) })
-                .is_ok()
-        };
+        let removable = |fake: &Fake, ordinal| run_precondition_check(fake, &may_remove(ordinal)).is_ok();
         let fake = Fake::of(3);
         fake.raise_alarm(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
@@ -371,10 +373,7 @@ mod tests {
             "NOSPACE alarm on member a2: etcd refuses every write until the alarm is cleared"
         );
         assert!(run_precondition_check(&fake, &Precondition::VotersHealthy).is_err());
-        assert!(
-            run_precondition_check(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) })
-                .is_ok()
-        );
+        assert!(run_precondition_check(&fake, &may_remove(2)).is_ok());
     }
 
     /// Returns a cluster of three in which orders-1 is 1000 entries behind, and applies `pace` entries every 100 ms.
@@ -390,16 +389,10 @@ mod tests {
 
     #[test]
     fn lagging_voter_blocks_changes_to_other_voters() {
-        let preconditions = |fake: &Fake| {
-            let removable = Precondition::Removable { peer_url: fake.names.peer_url(2) };
-            [removable, may_restart(2), Precondition::VotersHealthy]
-        };
-        for index in 0..3 {
+        for precondition in [may_remove(2), may_restart(2), Precondition::VotersHealthy] {
             let fake = cluster_with_lagging_voter(1);
-            let Err(Halt::Stopped { details, .. }) =
-                run_precondition_check(&fake, &preconditions(&fake)[index])
-            else {
-                panic!("precondition {index} holds")
+            let Err(Halt::Stopped { details, .. }) = run_precondition_check(&fake, &precondition) else {
+                panic!("{precondition:?} holds")
             };
             let [detail] = &details[..] else { panic!("{details:?}") };
             assert!(
@@ -407,16 +400,10 @@ mod tests {
                 "{detail:?}"
             );
             let fake = cluster_with_lagging_voter(100);
-            assert!(
-                run_precondition_check(&fake, &preconditions(&fake)[index]).is_ok(),
-                "precondition {index}"
-            );
+            assert!(run_precondition_check(&fake, &precondition).is_ok(), "{precondition:?}");
         }
         let fake = cluster_with_lagging_voter(0);
-        assert!(
-            run_precondition_check(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(1) })
-                .is_ok()
-        );
+        assert!(run_precondition_check(&fake, &may_remove(1)).is_ok());
     }
 
     #[test]
@@ -425,10 +412,8 @@ mod tests {
         for ordinal in 2..5 {
             make_unresponsive(&mut fake.state(), ordinal);
         }
-        let url = fake.names.peer_url(2);
         let said = fake.run(async |run| {
-            let halt =
-                run.require_precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
+            let halt = run.require_precondition(&may_remove(2)).await.unwrap_err();
             assert_matches!(halt, Halt::Stopped { details, .. } if details.len() == 3);
             run.said.clone().unwrap()
         });

@@ -395,6 +395,13 @@ mod tests {
         })
     }
 
+    /// Returns the journal once `next` has replaced `last` as the current run.
+    fn journal_after(last: journal::RunRecord, next: journal::RunRecord) -> Journal {
+        let mut journal = Journal { run: Some(last), ..Journal::default() };
+        set_current_run(&mut journal, next);
+        journal
+    }
+
     #[test]
     fn only_a_resumed_run_inherits_the_snapshot_of_the_previous_run() {
         let finished_at = Some(Timestamp::constant(2, 0));
@@ -404,8 +411,7 @@ mod tests {
             (before.clone(), "b", None),
             (journal::RunRecord { finished_at, ..before.clone() }, "a", None),
         ] {
-            let mut journal = Journal { run: Some(last), ..Journal::default() };
-            set_current_run(&mut journal, run(next, 3));
+            let journal = journal_after(last, run(next, 3));
             assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
             assert_eq!(journal.history[0].snapshot, saved_snapshot());
         }
@@ -458,9 +464,8 @@ mod tests {
             ..run("a", 1)
         };
         for (digest, kept) in [("a", true), ("b", false)] {
-            let mut journal = Journal { run: Some(before.clone()), ..Journal::default() };
-            set_current_run(&mut journal, journal::RunRecord { actions: vec!["b".into()], ..run(digest, 3) });
-            let run = journal.run.unwrap();
+            let next = journal::RunRecord { actions: vec!["b".into()], ..run(digest, 3) };
+            let run = journal_after(before.clone(), next).run.unwrap();
             assert_eq!((run.actions.len() == 2, run.removed.contains(&Id(4))), (kept, kept));
         }
     }
@@ -470,9 +475,8 @@ mod tests {
         let resolved_intent = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
         let last = journal::RunRecord { snapshot: saved_snapshot(), resolved_intent, ..run("a", 1) };
         for named in [None, saved_snapshot()] {
-            let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
-            set_current_run(&mut journal, journal::RunRecord { snapshot: named.clone(), ..last.clone() });
-            assert_eq!(journal.run.unwrap().snapshot, named);
+            let next = journal::RunRecord { snapshot: named.clone(), ..last.clone() };
+            assert_eq!(journal_after(last.clone(), next).run.unwrap().snapshot, named);
         }
     }
 
@@ -517,8 +521,7 @@ mod tests {
     fn run_without_steps_is_left_out_of_the_history() {
         let steps = StepCount::default();
         let idle = journal::RunRecord { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
-        let mut journal = Journal { run: Some(idle), ..Journal::default() };
-        set_current_run(&mut journal, run("b", 3));
+        let journal = journal_after(idle, run("b", 3));
         assert_eq!(journal.history, []);
     }
 
@@ -526,8 +529,7 @@ mod tests {
     fn run_that_only_changed_settings_stays_in_the_history_with_its_audit_record() {
         let audit = Some(Audit { kubernetes_user: Some("ann".into()), ..Audit::default() });
         let last = journal::RunRecord { steps: StepCount::default(), audit: audit.clone(), ..run("a", 1) };
-        let mut journal = Journal { run: Some(last), ..Journal::default() };
-        set_current_run(&mut journal, run("b", 3));
+        let journal = journal_after(last, run("b", 3));
         assert_eq!(journal.history[0].audit, audit);
     }
 
