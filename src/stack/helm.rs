@@ -268,34 +268,14 @@ mod tests {
         for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
             let new = release_with_global_class(json!("fast"), body).after(None, Presence::Absent);
             assert_eq!(class(&new), (json!("fast"), 0));
-            assert_eq!(
-                class(
-                    &release_with_global_class(json!("slow"), body)
-                        .after(Some(&new.text()), Presence::Running)
-                ),
-                (json!("fast"), 1)
-            );
-            assert_eq!(
-                class(
-                    &release_with_global_class(Value::Null, body).after(Some(&new.text()), Presence::Running)
-                ),
-                (json!("fast"), 0)
-            );
-            assert_eq!(
-                class(&release_with_global_class(json!("fast"), body).after(Some(body), Presence::Running)),
-                (Value::Null, 1)
-            );
-            assert_eq!(
-                class(&release_with_global_class(json!("fast"), body).after(None, Presence::Running)),
-                (Value::Null, 1)
-            );
-            assert_eq!(
-                class(
-                    &release_with_global_class(Value::Null, body)
-                        .after(Some("storage.class = 'set'"), Presence::Running)
-                ),
-                (Value::Null, 0)
-            );
+            let on_running_stack = |global: Value, last: Option<&str>| {
+                class(&release_with_global_class(global, body).after(last, Presence::Running))
+            };
+            assert_eq!(on_running_stack(json!("slow"), Some(&new.text())), (json!("fast"), 1));
+            assert_eq!(on_running_stack(Value::Null, Some(&new.text())), (json!("fast"), 0));
+            assert_eq!(on_running_stack(json!("fast"), Some(body)), (Value::Null, 1));
+            assert_eq!(on_running_stack(json!("fast"), None), (Value::Null, 1));
+            assert_eq!(on_running_stack(Value::Null, Some("storage.class = 'set'")), (Value::Null, 0));
         }
     }
 

@@ -227,6 +227,14 @@ allow_clients = [{{ namespaceSelector.matchLabels."kubernetes.io/metadata.name" 
 mod tests {
     use super::*;
 
+    fn filled_in_template() -> String {
+        starter("orders").replace(PLACEHOLDER, "ours")
+    }
+
+    fn parse(text: &str) -> Stack {
+        crate::stack::parse_and_check("orders.toml", text).unwrap().stack
+    }
+
     #[test]
     fn production_template_has_at_most_43_lines() {
         let file = starter("orders");
@@ -235,31 +243,28 @@ mod tests {
 
     #[test]
     fn production_template_schedules_a_defragmentation() {
-        let stack = crate::stack::parse_and_check("orders.toml", &starter("orders")).unwrap().stack;
+        let stack = parse(&starter("orders"));
         assert!(stack.maintenance.is_some());
     }
 
     #[test]
     fn disabled_compaction_warns_but_passes_the_production_checklist() {
         for (compaction, count) in [("off", 1), ("1h", 0)] {
-            let file = starter("orders").replace(PLACEHOLDER, "ours");
-            let file = file.replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
-            let stack = crate::stack::parse_and_check("orders.toml", &file).unwrap().stack;
+            let file =
+                filled_in_template().replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
+            let stack = parse(&file);
             assert_eq!((unmet_checklist_items(&stack).len(), warnings(&stack).len()), (0, count));
         }
     }
 
     #[test]
     fn outdated_etcd_warns_with_an_edit_that_covers_the_image() {
-        let file =
-            starter("orders").replace(PLACEHOLDER, "ours").replace(&Version::DEFAULT.to_string(), "3.6.16");
+        let file = filled_in_template().replace(&Version::DEFAULT.to_string(), "3.6.16");
         let digest = format!("digest = 'sha256:{}'", "0".repeat(64));
         for (image, keys) in
             [("", &[][..]), ("tag = 'v3.6.16'", &["image.tag"]), (&digest, &["image.digest"])]
         {
-            let stack = crate::stack::parse_and_check("orders.toml", &format!("{file}[image]\n{image}"))
-                .unwrap()
-                .stack;
+            let stack = parse(&format!("{file}[image]\n{image}"));
             let [ChecklistGap { risk, remedy, .. }] = &warnings(&stack)[..] else { panic!("one warning") };
             assert!(unmet_checklist_items(&stack).is_empty() && risk.contains("etcd#22867"), "{risk}");
             assert!(
@@ -272,7 +277,7 @@ mod tests {
 
     #[test]
     fn production_checklist_names_the_setting_that_was_weakened() {
-        let file = starter("orders").replace(PLACEHOLDER, "ours");
+        let file = filled_in_template();
         let nodes = "[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution]\n\
                      nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";
         for (text, keys) in [
@@ -285,7 +290,7 @@ mod tests {
             (file.replace("\"certificates\", ", ""), &["guard.repairs"]),
             (format!("{file}{nodes}"), &["placement.affinity"]),
         ] {
-            let stack = crate::stack::parse_and_check("orders.toml", &text).unwrap().stack;
+            let stack = parse(&text);
             assert_eq!(unmet_checklist_items(&stack).iter().map(|gap| gap.key).collect::<Vec<_>>(), keys);
         }
     }

@@ -10,10 +10,20 @@ use crate::{
         adjust_to_live, has_settings_of, plan, predict, reads, removed,
     },
     quickstart,
-    world::observed::{Budget, Fetched, Lookup, Members, Observed, Volume, journal::Snapshot},
+    world::observed::{Budget, Fetched, Journal, Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
 const ON_PVC: &str = "[backup]\nclaim = 'backups'\nimage = 'tool:1'\n";
+const IN_BUCKET: &str = "[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n";
+
+fn journal_of(observed: &mut Observed) -> &mut Journal {
+    let Lookup::Found(journal) = &mut observed.live.journal else { panic!("the recording has a journal") };
+    journal
+}
+
+fn snapshot_at(path: &str) -> Snapshot {
+    Snapshot { path: path.to_owned(), revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH }
+}
 
 /// The running quickstart stack, and what is asked of it.
 struct Scene {
@@ -25,7 +35,10 @@ struct Scene {
 impl Scene {
     /// `more` continues the stack file, whose last table is `[cluster]`.
     fn new(more: &str) -> Self {
-        let mut observed = quickstart::observed();
+        Scene::with_observed(more, quickstart::observed())
+    }
+
+    fn with_observed(more: &str, mut observed: Observed) -> Self {
         let desired = adjust_to_live(&quickstart::desired(more), &observed.live);
         observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
         Scene { desired, observed, intent: Intent::default() }
@@ -39,12 +52,9 @@ impl Scene {
         let live = &mut scene.observed.live;
         live.pods = Lookup::Found(Vec::new());
         live.objects.insert(scene.desired.names.stateful_set(), Lookup::Absent);
-        let Lookup::Found(journal) = &mut live.journal else { panic!("the recording has a journal") };
-        let run = journal.run.as_mut().unwrap();
+        let run = journal_of(&mut scene.observed).run.as_mut().unwrap();
         run.resolved_intent.end = Some(Ending::Destroy);
-        let path = "pvc://backups/final.db".to_owned();
-        run.snapshot =
-            Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });
+        run.snapshot = Some(snapshot_at("pvc://backups/final.db"));
         scene
     }
 
@@ -58,13 +68,8 @@ impl Scene {
     /// Records an unfinished run of the current plan, with a snapshot in a bucket that refuses this machine.
     fn interrupt_after_snapshot(&mut self) {
         let steps = self.plan().into_draft().steps;
-        let Lookup::Found(journal) = &mut self.observed.live.journal else {
-            panic!("the recording has a journal")
-        };
-        let run = journal.run.as_mut().unwrap();
-        let path = "s3://backups/a.db".to_owned();
-        run.snapshot =
-            Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });
+        let run = journal_of(&mut self.observed).run.as_mut().unwrap();
+        run.snapshot = Some(snapshot_at("s3://backups/a.db"));
         run.finished_at = None;
         run.actions = action_hashes(&steps);
         run.removed = removed(&steps).collect();
@@ -101,13 +106,11 @@ fn edited(before: &str, after: &str) -> Scene {
     let mut cron_job = quickstart::desired(before).schedules.remove(0);
     cron_job.body["metadata"]["uid"] = json!("cron-job");
     cron_job.body["metadata"]["generation"] = json!(1);
-    let Lookup::Found(journal) = &mut observed.live.journal else { panic!("the recording has a journal") };
+    let journal = journal_of(&mut observed);
     journal.run.as_mut().unwrap().stack = quickstart::stack_file(before);
     journal.inventory.record(&cron_job.key, "cron-job");
     observed.live.objects.insert(cron_job.key.clone(), Lookup::Found(cron_job));
-    let desired = adjust_to_live(&quickstart::desired(after), &observed.live);
-    observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
-    Scene { desired, observed, intent: Intent::default() }
+    Scene::with_observed(after, observed)
 }
 
 #[test]
@@ -236,7 +239,7 @@ fn backup_pvc_only_waives_consent_if_it_is_known_to_outlive_its_node() {
 
 #[test]
 fn resumed_run_only_waives_consent_if_its_snapshot_was_found() {
-    let mut scene = Scene::hibernation("[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n");
+    let mut scene = Scene::hibernation(IN_BUCKET);
     scene.interrupt_after_snapshot();
     assert!(scene.needs_consent() && scene.needs(reads::Read::SavedSnapshotThoroughly));
     scene.observed.live.saved_snapshot = Fetched::Found(());
@@ -245,7 +248,7 @@ fn resumed_run_only_waives_consent_if_its_snapshot_was_found() {
 
 #[test]
 fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another() {
-    let mut scene = Scene::new("[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n");
+    let mut scene = Scene::new(IN_BUCKET);
     scene.intent.replace.insert(scene.desired.names.member(1));
     scene.interrupt_after_snapshot();
     let saves = |scene: &Scene| scene.plan().steps.iter().any(Step::saves_snapshot);

@@ -35,13 +35,17 @@ mod tests {
     use super::*;
     use crate::{output::plan_file::PlanFile, plan::Step, value::safeguard::Safeguard};
 
+    fn plan_with(steps: Vec<Step>) -> Plan {
+        let saved = PlanFile::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
+        saved.stored_plan().unwrap().plan.edited(|plan| plan.steps = steps)
+    }
+
     #[test]
     fn resume_flags_omit_pvcs_that_are_already_deleted() {
-        let saved = PlanFile::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
         let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
         let pvc = |name: &str| step(Cost::DataLoss { pvc: name.to_owned() });
         let steps = vec![step(Cost::Downtime { member: "a-0".into() }), pvc("data-a-2"), pvc("data-a-1")];
-        let plan = saved.stored_plan().unwrap().plan.edited(|plan| plan.steps = steps);
+        let plan = plan_with(steps);
         let intent = Intent { restart: true, skip_snapshot: true, ..Intent::default() };
         let after = |outcome| {
             let report = Report { outcome, done: 2, left: vec![String::new()] };
@@ -54,10 +58,9 @@ mod tests {
 
     #[test]
     fn resume_flags_repeat_a_safeguard_whose_step_is_done() {
-        let saved = PlanFile::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
         let cost = Cost::Safeguard { safeguard: Safeguard::BackupKeyCheck, needs_consent: true };
         let steps = vec![Step::new("", Vec::new()).costing([cost]), Step::new("", Vec::new())];
-        let plan = saved.stored_plan().unwrap().plan.edited(|plan| plan.steps = steps);
+        let plan = plan_with(steps);
         let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec![String::new()] };
         assert_eq!(
             flags(&plan, &report, &Intent::default(), None),
