@@ -10,8 +10,8 @@ use super::{
 };
 use crate::{
     plan::{
-        Blocked, Check, CheckKind, CheckOutcome, Code, Command, Warning, WarningCode,
-        model::context::PlanContext,
+        Blocked, Check, CheckKind, CheckOutcome, Code, Warning, WarningCode,
+        model::{command::describe_replacing, context::PlanContext},
     },
     value::message::{Message, message},
     world::{observed::Observed, roster::MemberFacts},
@@ -155,7 +155,7 @@ pub fn check_stranded_volume(
     }
     let node_name = &node.name;
     let reason = format!("{member} would not start again: its volume is on {node_name}, which is {why}");
-    let help = super::stranded::help(context, member, node_name);
+    let help = super::stranded::help(context, ordinal, node_name);
     Some(failed_node_check(member, reason, help, new_node))
 }
 
@@ -190,11 +190,8 @@ pub fn check_room_beside_members<'a>(
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP.into()
     } else if is_tied {
-        message!(
-            "keep the previous `[placement]`, or use {replace}, which deletes the member's data and lets it \
-             rejoin on another node",
-            replace = Command::replace(member)
-        )
+        let replacing = describe_replacing(desired, [ordinal], "on another node");
+        message!("keep the previous `[placement]`. Otherwise the member has to move: {replacing}", replacing)
     } else {
         "a restarted member could not be scheduled and would stay down. First add a node, or relax \
          `[placement]`"

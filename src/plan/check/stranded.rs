@@ -2,14 +2,14 @@
 
 use super::placement;
 use crate::{
-    plan::{Command, Intent, model::context::PlanContext},
+    plan::model::{command::describe_replacing, context::PlanContext},
     value::message::{Message, message},
 };
 
-/// Explains how to get `member` off the node `node_name`.
+/// Explains how to get the member with this ordinal off the node `node_name`.
 ///
 /// The command replaces every stranded member, because the plan stays blocked if one of them is left out.
-pub fn help(context: PlanContext<'_>, member: &str, node_name: &str) -> Message {
+pub fn help(context: PlanContext<'_>, ordinal: usize, node_name: &str) -> Message {
     let is_only_member =
         context.roster.etcd_state.is_some_and(|etcd_state| etcd_state.membership.members.len() == 1);
     if is_only_member {
@@ -19,27 +19,18 @@ pub fn help(context: PlanContext<'_>, member: &str, node_name: &str) -> Message 
             node_name
         );
     }
-    let mut intent = Intent { replace: [member.to_owned()].into(), ..Intent::default() };
-    intent.replace.extend(stranded_members(context));
-    let effect = if intent.replace.len() == 1 {
-        "deletes the member's data and lets it rejoin on another node"
-    } else {
-        "deletes the data of these members one at a time, and lets each rejoin on another node"
-    };
-    message!(
-        "make {node_name} accept pods again, or first use {replace}, which {effect}",
-        node_name,
-        replace = Command::apply(intent),
-        effect
-    )
+    let ordinals = stranded_members(context).chain([ordinal]);
+    let replacing = describe_replacing(context.desired, ordinals, "on another node");
+    message!("make {node_name} accept pods again. Alternatively, {replacing}", node_name, replacing)
 }
 
-/// Returns the members whose volumes are stranded, except those that are leaving in a scale-down.
-fn stranded_members(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> Vec<String> {
+/// Returns the ordinals of the members whose volumes are stranded, except those that are leaving in a scale-down.
+fn stranded_members(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+) -> impl Iterator<Item = usize> {
     (0..desired.stack.members.into())
         .filter_map(|ordinal| roster.at(ordinal))
         .filter(|member| member.node.is_some())
         .filter(|member| placement::stranded_volume(desired, &observed.live, member.ordinal).is_some())
-        .map(|member| member.name.clone())
-        .collect()
+        .map(|member| member.ordinal)
 }

@@ -2,11 +2,8 @@
 
 use crate::{
     desired::Desired,
-    plan::Intent,
-    value::{
-        command::Command,
-        message::{Message, message},
-    },
+    plan::model::command::describe_replacing,
+    value::message::{Message, message},
     world::observed::Pvc,
 };
 
@@ -18,33 +15,19 @@ pub fn describe_old_class_pvcs<'a>(
 ) -> Option<Message> {
     let wanted = desired.stack.storage.class.as_ref()?;
     let mut described = Vec::new();
-    let mut intent = Intent::default();
+    let mut ordinals = Vec::new();
     for (ordinal, pvc) in pvcs {
         if let Some(class) = &pvc.class
             && class != wanted
         {
             described.push(format!("PVC `{}` keeps its StorageClass `{class}`", pvc.name));
-            intent.replace.insert(desired.names.member(ordinal));
+            ordinals.push(ordinal);
         }
     }
-    let command = Command::apply(intent);
-    let help = match described.len() {
-        0 => return None,
-        _ if desired.stack.members < 2 => {
-            "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
-             cluster first"
-                .into()
-        }
-        1 => message!(
-            "{command} deletes the PVC and its data, and lets the member rejoin on a new PVC",
-            command
-        ),
-        _ => message!(
-            "{command} deletes these PVCs and their data one at a time, and lets each member rejoin on a \
-             new PVC",
-            command
-        ),
-    };
+    if described.is_empty() {
+        return None;
+    }
+    let help = describe_replacing(desired, ordinals, "on a new PVC");
     Some(message!(
         "{pvcs}, but the stack file says `{wanted}`: {help}",
         pvcs = described.join(", "),

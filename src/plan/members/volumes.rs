@@ -16,12 +16,11 @@ use super::{
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Action, Blocked, Change, ChangeSource, Code, FieldChange, Intent, Verb, Warning, WarningCode,
-        model::{context::PlanContext, facts::matches_storage},
+        Action, Blocked, Change, ChangeSource, Code, FieldChange, Verb, Warning, WarningCode,
+        model::{command::describe_replacing, context::PlanContext, facts::matches_storage},
         objects::immutable,
     },
     value::{
-        command::Command,
         message::{Message, message},
         quantity::Quantity,
         reason::Phase,
@@ -260,13 +259,8 @@ fn with_replace_advice(
     if desired.stack.members < 2 || !roster.has_quorum() {
         return help.into();
     }
-    let replace = pvcs.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
-    let command = Command::apply(Intent { replace, ..Intent::default() });
-    message!(
-        "{help}. Alternatively, replace these members so that each rejoins on a new volume: {command}",
-        help,
-        command
-    )
+    let replacing = describe_replacing(desired, pvcs.iter().map(|(ordinal, _)| *ordinal), "on a new PVC");
+    message!("{help}. Alternatively, {replacing}", help, replacing)
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
@@ -285,10 +279,9 @@ pub fn mismatch_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning
     for (ordinal, pvc) in retained {
         if cannot_grow_to(live, pvc, storage.size) {
             all.push(WarningCode::PvcCannotGrow.warning(message!(
-                "{size}, less than `storage.size`, and cannot grow: {replace} deletes the PVC and its data, and \
-                 lets the member rejoin on a new PVC",
+                "{size}, less than `storage.size`, and cannot grow: {replacing}",
                 size = describe_size(pvc, pvc.capacity.or(pvc.requested)),
-                replace = Command::replace(&desired.names.member(ordinal))
+                replacing = describe_replacing(desired, [ordinal], "on a new PVC")
             )));
         }
     }

@@ -1,7 +1,36 @@
 //! Builds the `plan` and `apply` commands that messages suggest, from the operations that they ask for.
 
 use super::intent::{Intent, Restore};
-use crate::value::{command::Command, intent::Ending, shell::quoted};
+use crate::{
+    desired::Desired,
+    value::{
+        command::Command,
+        intent::Ending,
+        message::{Message, message},
+        shell::quoted,
+    },
+};
+
+/// Says how to move members to new volumes by replacing them, or why that is impossible. `place` says where they
+/// rejoin, such as "on a new PVC".
+pub fn describe_replacing(
+    desired: &Desired,
+    ordinals: impl IntoIterator<Item = usize>,
+    place: &str,
+) -> Message {
+    if desired.stack.members < 2 {
+        return "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
+                cluster first"
+            .into();
+    }
+    let replace = ordinals.into_iter().map(|ordinal| desired.names.member(ordinal)).collect();
+    let intent = Intent { replace, ..Intent::default() };
+    let effect = match intent.replace.len() {
+        1 => "deletes the PVC and its data, and lets the member rejoin",
+        _ => "deletes these PVCs and their data one at a time, and lets each member rejoin",
+    };
+    message!("{command} {effect} {place}", command = Command::apply(intent), effect, place)
+}
 
 fn ending_verb(ending: Ending) -> &'static str {
     match ending {

@@ -123,7 +123,7 @@ fn unmet_request_is_lowered_only_where_kubernetes_allows_it() {
     world.live.kubernetes = Some("1.31".to_owned());
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::volume_cannot_grow"]);
-    assert!(help(&plan).ends_with("`etcdctl-stack apply FILE --replace orders-0`"), "{}", help(&plan));
+    assert!(help(&plan).contains("`etcdctl-stack apply FILE --replace orders-0`"), "{}", help(&plan));
 }
 
 #[test]
@@ -158,10 +158,10 @@ fn volume_that_only_grows_while_detached_advises_replacing_every_member() {
     let mut world = larger();
     fails(&mut world, 0, "16Gi", ExpansionCause::NeedsDetach);
     let all = "`etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2`";
-    assert!(help(&world.plan()).ends_with(all), "{}", help(&world.plan()));
+    assert!(help(&world.plan()).contains(all), "{}", help(&world.plan()));
 
     fails(&mut world, 0, "16Gi", ExpansionCause::FileSystemRefused);
-    assert!(help(&world.plan()).ends_with("`etcdctl-stack apply FILE --replace orders-0`"));
+    assert!(help(&world.plan()).contains("`etcdctl-stack apply FILE --replace orders-0`"));
 }
 
 #[test]

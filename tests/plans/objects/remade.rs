@@ -156,6 +156,15 @@ fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
 }
 
 #[test]
+fn only_member_is_not_told_to_replace_a_pvc_that_cannot_grow() {
+    let mut world = World::of(1, "[cluster]\nmembers = 1\n");
+    world.pvcs()[0].capacity = Some("1Gi".parse().unwrap());
+    world.pvcs()[0].requested = world.pvcs()[0].capacity;
+    let warnings = world.plan().warning_texts().join("\n");
+    assert!(warnings.contains("cannot grow: the only member cannot be replaced"), "{warnings}");
+}
+
+#[test]
 fn status_notes_an_old_storage_class_without_asking_for_attention() {
     let mut world = World::applied(CLASS);
     for (pvc, class) in world.pvcs().iter_mut().zip(["slow", "local", "slow"]) {
