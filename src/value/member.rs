@@ -11,6 +11,7 @@ pub use problem::MemberProblem;
 
 /// An ID that etcd assigned to a member or cluster, printed as by `etcdctl`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(test, derive(Default))]
 pub struct Id(pub u64);
 
 /// At most 16 hexadecimal digits without padding, as in `etcdctl member list`.
@@ -58,8 +59,10 @@ impl JsonSchema for Id {
 /// Whether a member votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
+#[cfg_attr(test, derive(Default))]
 pub enum Role {
     /// Votes and counts for quorum.
+    #[cfg_attr(test, default)]
     Voter,
     /// Receives the log, but does not vote.
     Learner,
@@ -164,6 +167,7 @@ pub fn committed<'a>(statuses: impl IntoIterator<Item = &'a Status>) -> u64 {
 
 /// A member's own status (`Maintenance.Status`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(Default))]
 pub struct Status {
     /// The ID of the member's cluster.
     pub cluster_id: Id,

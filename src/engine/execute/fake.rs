@@ -209,18 +209,12 @@ fn status(ordinal: usize) -> Status {
         cluster_id: CLUSTER,
         member_id: id(ordinal),
         leader: id(0),
-        role: Role::Voter,
         version: "3.6.16".into(),
-        storage_version: String::new(),
-        downgrade: None,
-        db_size: 0,
-        db_size_in_use: 0,
-        db_size_quota: 0,
         raft_index: 7,
         raft_applied_index: 7,
         raft_term: 2,
         revision: 1,
-        errors: Vec::new(),
+        ..Status::default()
     }
 }
 

@@ -407,16 +407,12 @@ mod tests {
 
     /// Builds the response of a voter in a three-member cluster.
     fn voter_response(leader: u64, read: ListRead) -> MemberResponse {
-        let status = json!({
-            "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,
-            "version": "", "storage_version": "", "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
-            "raft_index": 0, "raft_applied_index": 0, "raft_term": 0, "revision": 0, "errors": [],
-        });
+        let status = Status { cluster_id: Id(9), member_id: Id(1), leader: Id(leader), ..Status::default() };
         let voter = |id| json!({ "id": Id(id), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
         let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
         let membership = serde_json::from_value(list).unwrap();
         let list = Ok(MemberList { membership, linearizable: read == Confirmed });
-        MemberResponse { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
+        MemberResponse { ordinal: 0, status: Ok(status), list }
     }
 
     #[test]

@@ -81,16 +81,11 @@ pub fn reason_to_refuse_recovery(best: Option<i64>, snapshot: Option<i64>) -> Op
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::value::member::Role;
 
     fn voter(ordinal: usize, (leader, cluster): (u64, u64)) -> Candidate {
-        let status = serde_json::from_value(serde_json::json!({
-            "cluster_id": Id(cluster), "member_id": Id(ordinal as u64 + 1), "leader": Id(leader),
-            "role": Role::Voter, "version": "3.6.0", "storage_version": "", "errors": [],
-            "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
-            "raft_index": 0, "raft_applied_index": 0, "raft_term": 0, "revision": 0,
-        }));
-        Candidate { ordinal, name: format!("m{ordinal}"), status: Ok(status.unwrap()) }
+        let member_id = Id(ordinal as u64 + 1);
+        let status = Status { cluster_id: Id(cluster), member_id, leader: Id(leader), ..Status::default() };
+        Candidate { ordinal, name: format!("m{ordinal}"), status: Ok(status) }
     }
 
     #[test]
