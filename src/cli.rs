@@ -93,12 +93,7 @@ fn print_clap_error(mut error: clap::Error) -> ExitCode {
 
 /// Returns true in CI or other automation, where nobody can answer prompts or follow suggestions.
 fn is_automated() -> bool {
-    is_env_set("CI") || is_env_set("ESTACK_IN_AUTOMATION")
-}
-
-/// Returns true if an environment variable is set and not empty.
-fn is_env_set(name: &str) -> bool {
-    std::env::var_os(name).is_some_and(|value| !value.is_empty())
+    non_empty_env("CI").is_some() || non_empty_env("ESTACK_IN_AUTOMATION").is_some()
 }
 
 /// Runs the subcommand. Both `Ok` and `Err` hold an exit code. `Err` lets a command return early with `?`, and does

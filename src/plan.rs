@@ -124,6 +124,7 @@ pub use model::blocked::{Blocked, Contested, Fact};
 pub use model::change::{FieldIndex, broken_at, differences, stable};
 pub use model::check::{Check, CheckKind, CheckOutcome};
 pub use model::code::Code;
+pub(crate) use model::command::subcommand;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
 pub(crate) use model::finished::CompactPlan;
 pub use model::finished::Plan;

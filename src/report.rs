@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    plan::{Counts, Ending, Plan},
+    plan::{Counts, Plan},
     value::{message::Message, quantity::count, transfer::Transfer},
 };
 
@@ -159,15 +159,6 @@ pub enum Outcome {
     },
     /// Another run took the lock.
     LockLost(String),
-}
-
-/// Returns the subcommand that carries out a plan: `apply`, or the `destroy` or `release` that `end` specifies.
-pub fn command(end: Option<Ending>) -> &'static str {
-    match end {
-        None => "apply",
-        Some(Ending::Destroy) => "destroy",
-        Some(Ending::Release) => "release",
-    }
 }
 
 /// Returns the one-line summary of a run that `history` shows.

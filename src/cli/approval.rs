@@ -13,8 +13,8 @@ use super::{
 use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     output::{plan_file::StoredPlan, render},
-    plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
-    report::{Approved, command, describe_recent_repairs, short_name},
+    plan::{Allowances, Approval, NotApproved, Plan, SavedApproval, subcommand},
+    report::{Approved, describe_recent_repairs, short_name},
     stack::Checked,
     value::{
         canonical::sha256,
@@ -113,7 +113,7 @@ impl Approving<'_> {
             None if !can_prompt() && !arguments.how.auto_approve && saved.is_none() => (
                 format!(
                     "{} asks for approval, but there is no terminal for the prompt",
-                    command(arguments.intents.end)
+                    subcommand(arguments.intents.end)
                 ),
                 "pass --auto-approve, pass --expect with the digest of an approved plan, or apply a plan that \
                  `plan --out` saved",
@@ -136,7 +136,7 @@ impl Approving<'_> {
         let apply = Command::fixed("etcdctl-stack apply").args(saved_plan).args(connection);
         let help = message!("run {apply} to apply the saved plan unchanged", apply);
         let what = match (end, flags.first()) {
-            (Some(_), _) => format!("{} takes a stack file, not a saved plan", command(end)),
+            (Some(_), _) => format!("{} takes a stack file, not a saved plan", subcommand(end)),
             (None, Some(flag)) => format!("{flag} cannot be added to a saved plan"),
             (None, None) => return Ok(()),
         };

@@ -35,12 +35,12 @@ pub(super) fn min_memory_limit(quota: u64, in_memory: Quantity) -> Quantity {
 
 /// Returns the smallest memory limit for `quota`, rounded up to whole GiB, plus `in_memory`.
 pub(super) fn min_memory_limit_rounded_up(quota: u64, in_memory: Quantity) -> Quantity {
-    round_up_to_gib(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
+    memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA).round_up_to_gib() + in_memory
 }
 
 /// Returns a memory limit that is enough even for a database full of tiny values.
 pub(super) fn default_memory_limit(quota: u64, in_memory: Quantity) -> Quantity {
-    round_up_to_gib(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
+    memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA).round_up_to_gib() + in_memory
 }
 
 /// Returns the memory limit that a heap needs, rounded down to whole MiB. The heap's size is `percent` of the quota,
@@ -49,11 +49,6 @@ fn memory_limit_for(quota: u64, percent: u64) -> Quantity {
     let heap = (quota / 100).saturating_mul(percent).saturating_add(HEAP_OVERHEAD_BYTES);
     let bytes = (heap / HEAP_PERCENT_OF_LIMIT).saturating_mul(100);
     Quantity::from_bytes((bytes >> 20) << 20)
-}
-
-/// Rounds up to whole gibibytes.
-pub(super) fn round_up_to_gib(amount: Quantity) -> Quantity {
-    Quantity::from_bytes(amount.bytes().div_ceil(1 << 30).saturating_mul(1 << 30))
 }
 
 /// Returns the largest quota that fits in a memory limit, in whole MiB, or `None` if that is less than 16 MiB.

@@ -14,7 +14,7 @@
 //! Obsolete WAL files can still pile up, because etcd only purges them every 30 s and no option changes that
 //! (`purgeFileInterval` in `server/etcdserver/server.go`). See `.github/internals/figures.md` for measurements.
 
-use super::{Etcd, Stack, Storage, StorageKind, memory::round_up_to_gib};
+use super::{Etcd, Stack, Storage, StorageKind};
 use crate::value::quantity::Quantity;
 
 /// etcd's default for `--snapshot-count` since 3.6.
@@ -83,6 +83,6 @@ impl Stack {
             WAL_BURST_BYTES,
         ];
         let bytes = parts.into_iter().fold(0, u64::saturating_add).max(self.storage.size.bytes());
-        round_up_to_gib(Quantity::from_bytes(bytes))
+        Quantity::from_bytes(bytes).round_up_to_gib()
     }
 }

@@ -94,6 +94,11 @@ impl Quantity {
         Self { billionths: ((mebibytes as i128) << 20) * ONE, notation: Notation::Binary }
     }
 
+    /// Rounds up to whole gibibytes.
+    pub(crate) fn round_up_to_gib(self) -> Self {
+        Self::from_bytes(self.bytes().div_ceil(1 << 30).saturating_mul(1 << 30))
+    }
+
     /// Creates a quantity from bytes. It prints with a binary suffix if it is a multiple of 1024.
     pub const fn from_bytes(bytes: u64) -> Self {
         let billionths = bytes as i128 * ONE;

@@ -31,8 +31,6 @@ pub struct SourceState {
     pub members: Vec<(Id, String)>,
     /// The source's active alarms.
     pub alarms: Vec<Alarm>,
-    /// Whether auth is enabled.
-    pub has_auth: bool,
     /// Whether the source is the backing store of the Kubernetes cluster that the stack runs in.
     pub stores_kubernetes: bool,
     /// The IDs of the source's learners.
@@ -99,8 +97,11 @@ impl SourceState {
 
     pub(crate) fn stack_requirements(&self) -> Demands {
         let minor = |status: &Status| Some(status.storage_version.parse::<Version>().ok()?.minor);
-        let contents =
-            Contents { format: self.statuses().find_map(minor), downgrade: None, has_auth: self.has_auth };
+        let contents = Contents {
+            format: self.statuses().find_map(minor),
+            downgrade: None,
+            has_auth: self.auth.enabled,
+        };
         Demands { bytes: self.largest_database_bytes(), contents }
     }
 }

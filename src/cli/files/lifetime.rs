@@ -3,7 +3,7 @@
 use std::{env, path::Path};
 
 use crate::{
-    cli::{is_automated, is_env_set},
+    cli::{is_automated, non_empty_env},
     clients::input,
     plan::destination::Lifetime,
     value::{limit, route::SnapshotDirOrigin},
@@ -28,7 +28,7 @@ const CONTAINER_MARKERS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
 /// container.
 pub fn lifetime_of(dir: &Path, from: SnapshotDirOrigin) -> Lifetime {
     let is_default = from == SnapshotDirOrigin::Default;
-    if is_default && (is_automated() || CI_VARIABLES.into_iter().any(is_env_set)) {
+    if is_default && (is_automated() || CI_VARIABLES.into_iter().find_map(non_empty_env).is_some()) {
         Lifetime::CiRunner
     } else if dir.starts_with(env::temp_dir()) {
         Lifetime::Temporary
@@ -45,7 +45,7 @@ fn is_deleted_with_container(dir: &Path) -> bool {
         input::file("/proc/self/mounts", limit::SYSTEM_FILE)
             .is_ok_and(|mounts| is_below_mount(dir, &String::from_utf8_lossy(&mounts)))
     };
-    is_env_set("KUBERNETES_SERVICE_HOST")
+    non_empty_env("KUBERNETES_SERVICE_HOST").is_some()
         || CONTAINER_MARKERS.iter().any(|marker| Path::new(marker).exists()) && !is_on_volume()
 }
 

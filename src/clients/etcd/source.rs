@@ -134,7 +134,6 @@ impl SourceCluster {
                 .filter_map(|member| Some((member.id, member.client_urls.first()?.clone())))
                 .collect(),
             alarms,
-            has_auth: auth.enabled,
             auth,
             stores_kubernetes: journal.is_some() || has_our_uid == Some(true),
             is_unverified: self.endpoints.iter().any(Endpoint::is_unverified),

@@ -38,10 +38,9 @@ pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
         // Cloud providers allocate volumes in whole gibibytes.
         Some(pvc) => {
-            let whole = Quantity::from_bytes(size.bytes().div_ceil(1 << 30).saturating_mul(1 << 30));
             let request = &mut pvc["resources"]["requests"]["storage"];
             let minimum = request.as_str().and_then(|size| size.parse().ok()).unwrap_or(Quantity::ZERO);
-            *request = json!(whole.max(minimum));
+            *request = json!(size.round_up_to_gib().max(minimum));
         }
         None => {
             let resources = &mut spec["containers"][0]["resources"];

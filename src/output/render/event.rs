@@ -7,8 +7,8 @@ use super::{
     style::{Style, count, plain, visible_width},
 };
 use crate::{
-    plan::Ending,
-    report::{self, Event, Outcome, RecoveryHint, Report},
+    plan::{Ending, subcommand},
+    report::{Event, Outcome, RecoveryHint, Report},
     value::{
         command::{Command, Target},
         message::Message,
@@ -32,7 +32,7 @@ pub(super) fn run_wording(end: Option<Ending>) -> RunWording {
         Some(Ending::Destroy) => ("Destroyed", "plan --destroy"),
         Some(Ending::Release) => ("Released", "plan --release"),
     };
-    let resume = (report::command(end), "to resume");
+    let resume = (subcommand(end), "to resume");
     RunWording { done, resume, inspect: (inspect, "to see what is left and why") }
 }
 
@@ -156,7 +156,7 @@ pub(super) fn recovery_options(
     end: Option<Ending>,
     resume: &[String],
 ) -> Vec<(&'static str, Command)> {
-    let verb = report::command(end);
+    let verb = subcommand(end);
     let resume = Command::tool(verb).quoted_args(resume.to_vec());
     let back = match recovery_hint {
         None => None,

@@ -18,7 +18,7 @@ use super::{
 use crate::{
     plan::{
         self, Against, Allowances, Check, CheckKind, CheckOutcome, Code, Digest, Ending, Etcd, Grants, Plan,
-        Warning, helm::is_helm_release_file,
+        Warning, helm::is_helm_release_file, subcommand,
     },
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
@@ -162,7 +162,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
         format!("namespace {}{}", escaped(&plan.namespace), namespace_suffix(plan)),
     ];
     if plan.resolved_intent.end.is_some() && plan.blocked.is_empty() {
-        parts.push(style.bad(report::command(plan.resolved_intent.end)));
+        parts.push(style.bad(subcommand(plan.resolved_intent.end)));
     }
     parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", escaped(digest.short()))));
     let mut text = format!("{}\n", style.join(2, &parts));
@@ -448,7 +448,7 @@ pub fn apply_label(plan: &Plan) -> &'static str {
 
 /// Returns the command that applies exactly this plan. `flags` must already be quoted for a shell.
 pub fn apply_command(plan: &Plan, digest: &str, target: &Target, flags: Vec<String>) -> Command {
-    let command = Command::tool(report::command(plan.resolved_intent.end));
+    let command = Command::tool(subcommand(plan.resolved_intent.end));
     command.quoted_args(flags).args(["--expect", digest]).with_target(target)
 }
 

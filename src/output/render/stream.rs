@@ -30,8 +30,8 @@ use super::{
     style::count,
 };
 use crate::{
-    plan::{Counts, Ending, Plan, Verb},
-    report::{Event, Outcome, Report, command, in_numbers},
+    plan::{Counts, Ending, Plan, Verb, subcommand},
+    report::{Event, Outcome, Report, in_numbers},
     value::{
         message::{Message, message},
         object::{Kind, ObjectKey},
@@ -422,13 +422,13 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
 fn operation_name(end: Option<Ending>) -> &'static str {
     match end {
         Some(Ending::Release) => "forget",
-        None | Some(Ending::Destroy) => command(end),
+        None | Some(Ending::Destroy) => subcommand(end),
     }
 }
 
 fn final_totals_line(plan: &Plan, now: Timestamp) -> Value {
     let end = plan.resolved_intent.end;
-    let command = command(end);
+    let command = subcommand(end);
     let changes = count_changes(plan, operation_name(end));
     let Changes { add, change, remove, forget, .. } = changes;
     let message = format!("{command}: {add} added, {change} changed, {remove} removed, {forget} released");

@@ -334,7 +334,7 @@ pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanCont
     let differences = differences::warnings(desired, &observed.live, source);
     general
         .into_iter()
-        .chain(source.has_auth.then(|| WarningCode::AuthTokensInvalid.warning(tokens)))
+        .chain(source.auth.enabled.then(|| WarningCode::AuthTokensInvalid.warning(tokens)))
         .chain(differences)
         .collect()
 }

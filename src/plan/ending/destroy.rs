@@ -210,8 +210,7 @@ fn pvc_display_name(desired: &Desired, pvc: &Pvc) -> String {
 }
 
 fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
-    let secret = desired.secrets.iter().find(|secret| secret.object.key == *key);
-    secret.is_some_and(|secret| secret.request.usage == Usage::Ca)
+    desired.secret(key).is_some_and(|secret| secret.request.usage == Usage::Ca)
 }
 
 /// Selects the objects to delete, apart from PVCs and the namespace. An object is kept unless we are sure

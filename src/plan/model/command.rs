@@ -32,23 +32,25 @@ pub fn describe_replacing(
     message!("{command} {effect} {place}", command = Command::apply(intent), effect, place)
 }
 
-fn ending_verb(ending: Ending) -> &'static str {
-    match ending {
-        Ending::Destroy => "destroy",
-        Ending::Release => "release",
+/// Returns the subcommand that carries out a plan: `apply`, or the `destroy` or `release` that `end` specifies.
+pub fn subcommand(end: Option<Ending>) -> &'static str {
+    match end {
+        None => "apply",
+        Some(Ending::Destroy) => "destroy",
+        Some(Ending::Release) => "release",
     }
 }
 
 impl Command {
     /// Returns the command that plans these operations.
     pub(crate) fn plan(intent: Intent) -> Self {
-        let ending = intent.end.map(|ending| format!("--{}", ending_verb(ending)));
+        let ending = intent.end.map(|ending| format!("--{}", subcommand(Some(ending))));
         Command::tool("plan").args(ending).quoted_args(intent.flags()).with_intent(intent)
     }
 
     /// Returns the command that applies these operations. Its verb is `destroy` or `release` if `Intent::end` is set.
     pub(crate) fn apply(intent: Intent) -> Self {
-        Command::tool(intent.end.map_or("apply", ending_verb)).quoted_args(intent.flags()).with_intent(intent)
+        Command::tool(subcommand(intent.end)).quoted_args(intent.flags()).with_intent(intent)
     }
 
     /// Returns `apply` without any one-time operation.

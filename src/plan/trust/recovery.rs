@@ -69,7 +69,7 @@ fn stored_ca<'a>(desired: &Desired, live: &'a Live, side: Side) -> Option<(&'a s
 
 /// Returns the CA of this side if the stack generates it, and stores it beside the backups.
 fn ca_to_store(desired: &Desired, side: Side) -> Option<&SecretRequest> {
-    let secret = desired.secrets.iter().find(|secret| secret.object.key == desired.names.ca(side))?;
+    let secret = desired.secret(&desired.names.ca(side))?;
     (desired.stack.stores_cas() && secret.copy_of.is_none()).then_some(secret)
 }
 

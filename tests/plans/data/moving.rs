@@ -152,7 +152,7 @@ fn move_warns_if_the_tls_mode_would_reject_existing_clients() {
         ("[tls.client]\nmode = 'off'", Shows::Plain, false, None),
     ] {
         let mut world = moving(file);
-        (settings(&mut world).shows, source(&mut world).has_auth) = (shows, has_auth);
+        (settings(&mut world).shows, source(&mut world).auth.enabled) = (shows, has_auth);
         let plan = world.plan();
         let said = warning(&plan, "will refuse them").or_else(|| warning(&plan, "clients use TLS"));
         assert_eq!(said.is_some(), expected.is_some(), "{file} {shows}: {said:?}");

@@ -9,8 +9,8 @@ use crate::{
         plan_file::{Content, PlanFile, StoredPlan},
         render::{danger::Danger, style::count},
     },
-    plan::{Counts, Ending, Plan, Verb},
-    report::{command, reasons},
+    plan::{Counts, Ending, Plan, Verb, subcommand},
+    report::reasons,
 };
 
 /// Rates how dangerous a plan is. A plan that failed to apply gets the highest level, whatever it changes.
@@ -83,7 +83,7 @@ fn format_change_counts(plan: &Plan, are_steps_counted: bool) -> String {
         (release, "to release", ""),
         (delete, "to delete", "**"),
     ];
-    let end = plan.resolved_intent.end.map(|_| format!("**{}**", command(plan.resolved_intent.end)));
+    let end = plan.resolved_intent.end.map(|_| format!("**{}**", subcommand(plan.resolved_intent.end)));
     let parts = parts.into_iter().filter(|(number, ..)| *number > 0);
     let parts = parts.map(|(number, what, bold)| format!("{bold}{number} {what}{bold}"));
     let access = Some(plan.access_changes()).filter(|changes| *changes > 0);

@@ -23,7 +23,7 @@ pub fn warnings(desired: &Desired, live: &Live, source: &SourceState) -> Vec<War
         source.is_unverified.then(|| WarningCode::SourceTlsUnverified.warning(UNVERIFIED_TLS_WARNING)),
     );
     if let Some(settings) = &source.settings {
-        warnings.extend(rejected_clients_warning(desired, settings.shows, source.has_auth));
+        warnings.extend(rejected_clients_warning(desired, settings.shows, source.auth.enabled));
         warnings.extend(untrusted_ca_warning(desired, live, settings));
         warnings.extend(internal_addresses_warning(desired));
         warnings.extend(v2_keys_warning(settings));

@@ -90,7 +90,7 @@ impl Move for Rotate {
                     .waits_for([Wait::Presents { side, ca: next }])
             }
             Rotate::Retire(_) => {
-                let ca = inputs.desired.secrets.iter().find(|secret| secret.object.key == key);
+                let ca = inputs.desired.secret(&key);
                 let leaves = members.into_iter().chain(clients);
                 let taken = ca.map(|ca| issued(ca, Writes::TakesOver));
                 let leaves = leaves.map(|secret| issued(secret, Writes::Another));
