@@ -133,9 +133,11 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     ])
     .expect(0);
     let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
+    // The missing permission makes the guard poll, so it would renew each certificate as soon as that has expired.
+    place.guard("pause", &[]).expect(0);
     let (pods, cas) = (members(), expire_leaves(&place));
     let before = cas();
-    place.expect_repair("certificates", 1, || place.restart_guard());
+    place.expect_repair("certificates", 1, || drop(place.guard("resume", &[]).expect(0)));
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
     place.until("the member answers", 180, || place.health() == true);
     place.tells("RepairBlocked", "/shut`. To grant the permission, run");
