@@ -591,6 +591,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
         (vec![Incident::Wiped(1), Incident::Full], 1),
         (vec![Incident::Wiped(1), Incident::Bloated], 1),
         (vec![Incident::AllOutOfMemory], 1),
+        (vec![Incident::AllOutOfMemory, Incident::Orphaned], 2),
         (vec![Incident::Corrupt(0), Incident::Wiped(2)], 1),
         (vec![Incident::WrongValue(0)], 1),
         (vec![Incident::WrongValue(1)], 1),

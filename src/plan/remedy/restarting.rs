@@ -64,7 +64,8 @@ pub fn advise_between_restarts(
     let restarting = restarts::repeated(live, now);
     let is_resumable = plain_plan.is_applicable() && Intent::default().unfinished_run(live).is_some();
     let has_alarm = roster.etcd_state.is_some_and(|etcd_state| !etcd_state.alarms.is_empty());
-    if is_resumable || has_alarm || roster.members().any(|member| roster.member_problem(member).is_some()) {
+    let is_down = |member| roster.member_problem(member).is_some() || member.condition().is_some();
+    if is_resumable || has_alarm || roster.members().any(is_down) {
         None
     } else if !restarting.is_empty() && may_stop_restarts(desired, live, plain_plan, &restarting) {
         Some(fallback_remedy(plain_plan, &caveats::rollback(plain_plan, desired, live), None, now))
