@@ -14,6 +14,9 @@ use crate::{
     texts::Texts as _,
 };
 
+const REPLACE_FIRST: &str = "`etcdctl-stack apply FILE --replace orders-0` deletes the PVC and its data, and lets \
+                             the member rejoin on a new PVC";
+
 const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";
 
 fn larger() -> World {
@@ -123,7 +126,7 @@ fn unmet_request_is_lowered_only_where_kubernetes_allows_it() {
     world.live.kubernetes = Some("1.31".to_owned());
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::volume_cannot_grow"]);
-    assert!(help(&plan).contains("`etcdctl-stack apply FILE --replace orders-0`"), "{}", help(&plan));
+    assert!(help(&plan).ends_with(REPLACE_FIRST), "{}", help(&plan));
 }
 
 #[test]
@@ -157,11 +160,12 @@ fn status_notes_a_refused_size_after_the_edit_is_reverted() {
 fn volume_that_only_grows_while_detached_advises_replacing_every_member() {
     let mut world = larger();
     fails(&mut world, 0, "16Gi", ExpansionCause::NeedsDetach);
-    let all = "`etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2`";
-    assert!(help(&world.plan()).contains(all), "{}", help(&world.plan()));
+    let all = "`etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2` deletes these \
+               PVCs and their data one at a time, and lets each member rejoin on a new PVC";
+    assert!(help(&world.plan()).ends_with(all), "{}", help(&world.plan()));
 
     fails(&mut world, 0, "16Gi", ExpansionCause::FileSystemRefused);
-    assert!(help(&world.plan()).contains("`etcdctl-stack apply FILE --replace orders-0`"));
+    assert!(help(&world.plan()).ends_with(REPLACE_FIRST));
 }
 
 #[test]
