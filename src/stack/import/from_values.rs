@@ -202,6 +202,8 @@ fn get_values_command() -> Command {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use serde_json::{Value, json};
 
     use super::*;
@@ -237,6 +239,18 @@ mod tests {
         }
     }
 
+    /// Whether a line that is in only one of two stack files shows the change: it names the value at `path` or a table
+    /// that contains it, or it is the value as a comment. A table's `enabled` shows in any value of that table.
+    fn shows_change(path: &str, value: &Value, before: &str, after: &str) -> bool {
+        let [before, after] = [before, after].map(|text| text.lines().collect::<BTreeSet<_>>());
+        let table = path.strip_suffix(".enabled").unwrap_or(path);
+        before.symmetric_difference(&after).any(|line| {
+            let mut words = line.split([' ', ':', ',', ';', '`']);
+            line.strip_prefix("# ").is_some_and(|comment| value == comment)
+                || words.any(|word| values::is_within(path, word) || values::is_within(word, table))
+        })
+    }
+
     /// Changes each value that a chart's definition knows, once beside the defaults and once with every switch on.
     #[test]
     fn every_value_that_differs_from_its_default_is_carried_over_or_listed() {
@@ -260,7 +274,7 @@ mod tests {
                         let mut values = base.clone();
                         values.put(path, other.clone());
                         match convert_with(chart, &values) {
-                            Ok(after) if after != before => {}
+                            Ok(after) if shows_change(path, &other, &before, &after) => {}
                             Ok(_) => dropped.push(format!("{}: {path} = {other} is dropped", chart.name)),
                             Err(error) => {
                                 dropped.push(format!("{}: {path} = {other}: {:?}", chart.name, error.reason))
