@@ -166,6 +166,12 @@ impl<'a> Roster<'a> {
         self.etcd_state.map_or(0, |etcd_state| etcd_state.membership.voters())
     }
 
+    /// Whether etcd lists a single voter or, if no list was read, a single member has a PVC.
+    pub(crate) fn has_one_member(&self) -> bool {
+        let pvcs = self.members().filter(|member| member.pvc.is_some()).count();
+        self.etcd_state.map_or(pvcs, |_| self.voters()) == 1
+    }
+
     /// Whether a quorum confirmed the member list. `false` does not prove an outage: see `serves_unseen`.
     pub fn has_quorum(&self) -> bool {
         self.etcd_state.is_some_and(|etcd_state| etcd_state.linearizable)

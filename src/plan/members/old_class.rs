@@ -4,13 +4,14 @@ use crate::{
     desired::Desired,
     plan::model::command::describe_replacing,
     value::message::{Message, message},
-    world::observed::Pvc,
+    world::{observed::Pvc, roster::Roster},
 };
 
 /// Lists the PVCs whose StorageClass differs from the stack file's, with one command that replaces them all. `pvcs`
 /// pairs each PVC with its member's ordinal. Returns `None` if no PVC differs.
 pub fn describe_old_class_pvcs<'a>(
     desired: &Desired,
+    roster: &Roster<'_>,
     pvcs: impl IntoIterator<Item = (usize, &'a Pvc)>,
 ) -> Option<Message> {
     let wanted = desired.stack.storage.class.as_ref()?;
@@ -27,7 +28,7 @@ pub fn describe_old_class_pvcs<'a>(
     if described.is_empty() {
         return None;
     }
-    let help = describe_replacing(desired, ordinals, "on a new PVC");
+    let help = describe_replacing(roster, ordinals, "on a new PVC");
     Some(message!(
         "{pvcs}, but the stack file says `{wanted}`: {help}",
         pvcs = described.join(", "),

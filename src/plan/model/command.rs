@@ -2,28 +2,28 @@
 
 use super::intent::{Intent, Restore};
 use crate::{
-    desired::Desired,
     value::{
         command::Command,
         intent::Ending,
         message::{Message, message},
         shell::quoted,
     },
+    world::roster::Roster,
 };
 
 /// Says how to move members to new volumes by replacing them, or why that is impossible. `place` says where they
 /// rejoin, such as "on a new PVC".
 pub fn describe_replacing(
-    desired: &Desired,
+    roster: &Roster<'_>,
     ordinals: impl IntoIterator<Item = usize>,
     place: &str,
 ) -> Message {
-    if desired.stack.members < 2 {
+    if roster.has_one_member() {
         return "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
                 cluster first"
             .into();
     }
-    let replace = ordinals.into_iter().map(|ordinal| desired.names.member(ordinal)).collect();
+    let replace = ordinals.into_iter().filter_map(|ordinal| Some(roster.at(ordinal)?.name.clone())).collect();
     let intent = Intent { replace, ..Intent::default() };
     let effect = match intent.replace.len() {
         1 => "deletes the PVC and its data, and lets the member rejoin",

@@ -94,10 +94,8 @@ fn add_member_findings(
         .is_some_and(|journal| journal.bootstrap.is_some() && journal.cluster_id.is_none());
     let staying =
         roster.members().filter(|member| !is_bootstrapping && member.ordinal < desired.stack.members.into());
-    status.add_notes(plan::old_class::describe_old_class_pvcs(
-        desired,
-        staying.filter_map(|member| Some((member.ordinal, member.pvc?))),
-    ));
+    let pvcs = staying.filter_map(|member| Some((member.ordinal, member.pvc?)));
+    status.add_notes(plan::old_class::describe_old_class_pvcs(desired, roster, pvcs));
     super::expansions::add(status, desired, roster);
     differences::add(status, roster);
     slowness::add(status, roster, &desired.stack, now);

@@ -292,6 +292,17 @@ fn advice_for_moving_the_only_member_is_to_grow_under_the_old_placement() {
 }
 
 #[test]
+fn stranded_member_that_outlasts_a_scale_down_to_one_is_told_to_be_replaced() {
+    let mut world = with_new_pool(World::wanting(&format!("[cluster]\nmembers = 1\n{NEW_POOL}")));
+    let help = world.plan().blocked[0].help.clone().unwrap();
+    assert!(help.text().contains("apply FILE --replace orders-0`"), "{help:?}");
+
+    world.live.volumes = Fetched::Found(vec![volume(1, false), volume(2, false), volume(3, true)]);
+    world.intent.replace.insert("orders-0".into());
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
 fn restart_is_blocked_if_placement_excludes_every_node() {
     let plan = World::wanting("[placement]\nnode_selector = { disk = \"ssd\" }\n").plan();
     let reason = "no node could run a member again: 3 excluded by `placement`";

@@ -165,6 +165,14 @@ fn only_member_is_not_told_to_replace_a_pvc_that_cannot_grow() {
 }
 
 #[test]
+fn only_member_is_not_told_to_be_replaced_before_the_cluster_has_grown() {
+    let mut world = World::of(1, CLASS);
+    world.pvcs()[0].class = Some("slow".into());
+    let warnings = world.plan().warning_texts().join("\n");
+    assert!(warnings.contains("says `local`: the only member cannot be replaced"), "{warnings}");
+}
+
+#[test]
 fn status_notes_an_old_storage_class_without_asking_for_attention() {
     let mut world = World::applied(CLASS);
     for (pvc, class) in world.pvcs().iter_mut().zip(["slow", "local", "slow"]) {
