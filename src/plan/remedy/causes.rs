@@ -315,6 +315,7 @@ pub fn maintenance_frees_space(context: PlanContext<'_>) -> bool {
 /// - a voter that has never started,
 /// - a member that has started, and for which `MemberFacts::should_be_replaced` holds.
 ///
+/// Beyond that size, only a voter that has never started counts, and only if there is no quorum to scale down with.
 /// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
 pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
     let PlanContext { desired, roster, resolved_intent, .. } = context;
@@ -324,6 +325,9 @@ pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
     let highest = roster.highest_listed_ordinal();
     let is_due = |facts: &&MemberFacts<'_>| {
         let begun = resolved_intent.replace.get(&facts.name);
+        if facts.ordinal >= desired.stack.members.into() {
+            return begun.is_none() && facts.is_voter() && !facts.has_started() && !roster.has_quorum();
+        }
         let Some(member) = facts.listed else { return begun.is_none() && Some(facts.ordinal) < highest };
         match (member.role, facts.has_started()) {
             (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,
@@ -333,12 +337,7 @@ pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
             (_, true) => facts.should_be_replaced(),
         }
     };
-    roster
-        .members()
-        .take(desired.stack.members.into())
-        .filter(is_due)
-        .map(|member| member.name.clone())
-        .collect()
+    roster.members().filter(is_due).map(|member| member.name.clone()).collect()
 }
 
 /// Returns the replicas field if the plan is blocked because another manager owns it. `PlannedAdvice` takes this

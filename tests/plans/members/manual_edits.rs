@@ -148,3 +148,15 @@ fn voter_that_never_started_blocks_the_plan_until_it_is_replaced() {
     let plan = world.applicable_plan();
     assert_eq!(titles(&plan)[2], "remove orders-3, so that a new member can take its place");
 }
+
+#[test]
+fn unstarted_voter_that_takes_the_quorum_of_a_single_member_is_named_in_the_help() {
+    let mut world = World::of(1, "[cluster]\nmembers = 1\n");
+    let unstarted = Member { name: String::new(), client_urls: Vec::new(), ..voter(&world.desired, 1) };
+    world.listed().push(unstarted);
+    world.etcd_state().linearizable = false;
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::unstarted_voter", "plan::no_quorum"]);
+    let help = plan.blocked[0].help_message();
+    assert!(help.text().contains("apply FILE --replace orders-1`"), "{help:?}");
+}
