@@ -74,6 +74,10 @@ fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     kill(&mut child);
 
     load.during("a voter is wiped while a window is open", || place.wipe(&victim));
+    // No repair is advised while a run holds the lock.
+    wait_until("the killed run's lock has expired", 120, || {
+        !place.tool("plan", &[]).stdout.contains("in progress:")
+    });
     place.proposes_to_replace(&victim);
     thread::sleep(Duration::from_secs(15));
     place.stays_out(&victim);
