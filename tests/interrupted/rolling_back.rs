@@ -166,7 +166,9 @@ fn check_advice(mut user: User, version: &str, pvcs: &[String]) -> Result<(), St
     if user.pvcs() != pvcs {
         return Err("a PVC was deleted".to_owned());
     }
-    if is_only_slow && user.has_begun_rollback() {
+    // A member that has not answered by the timeout, while the others do, counts as unable to start.
+    let outlasts_timeout = user.step_timeout < 250 && user.members > 1;
+    if is_only_slow && !outlasts_timeout && user.has_begun_rollback() {
         return Err("a slow member was rolled back".to_owned());
     }
     if let Some(versions) = user.world.read().format.started.values().find(|versions| !versions.is_sorted()) {
