@@ -30,7 +30,8 @@ fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore
     let (place, _) = restored_until("first", 3, INTO_A_NEW_DATA_DIR);
     place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
     says(&runs(&place, "plan", &[]).expect(3), &["--restore previous"]);
-    says(&place.types(&advised(&place, "Next: ")).expect(5), &["--replace first-0"]);
+    says(&place.types(&advised(&place, "Next: ")).expect(5), &["first-0 is lost", "has to be replaced"]);
+    place.proposes_to_replace("first-0");
     // The new PVC has a static volume, which could be someone else's. So replacing the member is the last resort.
     let status = place.sees(&["first-0 finds none of its own data"]);
     place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
