@@ -345,6 +345,9 @@ fn soak_move_in_migrates_one_stack_into_another_under_load() {
         shown(run(connect.arg(&new.program).arg("apply").arg(&new.file).args(MOVE).arg(&stop))).expect(0);
     });
     new.is_settled(1);
+    // Otherwise `status` advises undoing this edit first, once the pods have been unready for 30 s.
+    old.kubectl(&["patch", "service", "old", "-p", r#"{"spec":{"publishNotReadyAddresses":null}}"#])
+        .expect(0);
     // Its members run, but never become Ready.
     old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
     old.sees(&["destroy this old cluster, and do not disarm"]);
