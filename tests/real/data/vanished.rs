@@ -166,8 +166,8 @@ fn soak_missing_bucket_stops_an_empty_cluster_and_requests_do_not_grow_with_the_
             requests.len(),
             began.elapsed()
         );
-        // Each snapshot has three files, a page has 1,000, and the change log's folder is listed too.
-        assert!((2..=usize::try_from(count).expect("few") * 3 / 1000 + 2).contains(&pages), "listed twice");
+        // Each snapshot has three files, a page has 1,000, and two folders are listed too: changes and records.
+        assert!((3..=usize::try_from(count).expect("few") * 3 / 1000 + 3).contains(&pages), "listed twice");
         requests.len() - pages
     });
     assert!(many <= 2 * few, "{many} requests with 5,000 snapshots, and {few} with 50");
