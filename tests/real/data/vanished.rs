@@ -167,7 +167,8 @@ fn soak_missing_bucket_stops_an_empty_cluster_and_requests_do_not_grow_with_the_
             began.elapsed()
         );
         // Each snapshot has three files, a page has 1,000, and two folders are listed too: changes and records.
-        assert!((3..=usize::try_from(count).expect("few") * 3 / 1000 + 3).contains(&pages), "listed twice");
+        let most = (usize::try_from(count).expect("few") * 3).div_ceil(1000) + 2;
+        assert!((3..=most).contains(&pages), "listed twice");
         requests.len() - pages
     });
     assert!(many <= 2 * few, "{many} requests with 5,000 snapshots, and {few} with 50");
