@@ -20,6 +20,8 @@ const TOO_MUCH_CPU_FOR_ONE_NODE: &str = "[resources]\nrequests = { cpu = '32' }\
 const MISSING_IMAGE: &str = "[image]\nrepository = 'missing.invalid/etcd'\n";
 const REJECTED_FLAG: &str = "[etcd.extra_args]\ncipher-suites = 'unknown'\n";
 const SLOW_START: &str = "[etcd.extra_env]\nSLOW_START = '250'\n";
+/// The delay that `SLOW_START` sets.
+const SLOW_START_SECONDS: u64 = 250;
 const HARMLESS: &str = "[etcd]\nlog_level = 'warn'\n";
 const CRASHES_ONCE_READY: &str = "[etcd.extra_env]\nCRASH_AFTER = '2'\n";
 const MISSING_SECRET: &str = "[pod]\nextra_volumes = [{ name = 'x', secret = { secretName = 'nope' } }]\n\
@@ -167,7 +169,7 @@ fn check_advice(mut user: User, version: &str, pvcs: &[String]) -> Result<(), St
         return Err("a PVC was deleted".to_owned());
     }
     // A member that has not answered by the timeout, while the others do, counts as unable to start.
-    let outlasts_timeout = user.step_timeout < 250 && user.members > 1;
+    let outlasts_timeout = user.step_timeout < SLOW_START_SECONDS && user.members > 1;
     if is_only_slow && !outlasts_timeout && user.has_begun_rollback() {
         return Err("a slow member was rolled back".to_owned());
     }
