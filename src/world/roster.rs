@@ -166,10 +166,14 @@ impl<'a> Roster<'a> {
         self.etcd_state.map_or(0, |etcd_state| etcd_state.membership.voters())
     }
 
-    /// Whether etcd lists a single voter or, if no list was read, a single member has a PVC.
-    pub(crate) fn has_one_member(&self) -> bool {
-        let pvcs = self.members().filter(|member| member.pvc.is_some()).count();
-        self.etcd_state.map_or(pvcs, |_| self.voters()) == 1
+    /// Whether the stack has a single member, which therefore cannot be replaced. A learner counts if it is among the
+    /// `wanted` members, because a plan promotes it first. If no list was read, the members with a PVC count.
+    pub(crate) fn has_one_member(&self, wanted: usize) -> bool {
+        let counts = |member: &&MemberFacts<'_>| match self.etcd_state {
+            Some(_) => member.is_voter() || member.listed.is_some() && member.ordinal < wanted,
+            None => member.pvc.is_some(),
+        };
+        self.members().filter(counts).count() == 1
     }
 
     /// Whether a quorum confirmed the member list. `false` does not prove an outage: see `serves_unseen`.

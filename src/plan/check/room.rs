@@ -190,7 +190,7 @@ pub fn check_room_beside_members<'a>(
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP.into()
     } else if is_tied {
-        let replacing = describe_replacing(roster, [ordinal], "on another node");
+        let replacing = describe_replacing(desired, roster, [ordinal], "on another node");
         message!("keep the previous `[placement]`. Otherwise the member has to move: {replacing}", replacing)
     } else {
         "a restarted member could not be scheduled and would stay down. First add a node, or relax \

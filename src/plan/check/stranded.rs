@@ -10,7 +10,7 @@ use crate::{
 ///
 /// The command replaces every stranded member, because the plan stays blocked if one of them is left out.
 pub fn help(context: PlanContext<'_>, ordinal: usize, node_name: &str) -> Message {
-    if context.roster.has_one_member() {
+    if context.roster.has_one_member(context.desired.stack.members.into()) {
         return message!(
             "make {node_name} accept pods again. The only member cannot be replaced, so to move it, first raise \
              `cluster.members` to 3 and apply, with a `[placement]` that still allows {node_name}",
@@ -18,7 +18,7 @@ pub fn help(context: PlanContext<'_>, ordinal: usize, node_name: &str) -> Messag
         );
     }
     let ordinals = stranded_members(context).chain([ordinal]);
-    let replacing = describe_replacing(context.roster, ordinals, "on another node");
+    let replacing = describe_replacing(context.desired, context.roster, ordinals, "on another node");
     message!("make {node_name} accept pods again. Alternatively, {replacing}", node_name, replacing)
 }
 

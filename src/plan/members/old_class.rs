@@ -28,7 +28,7 @@ pub fn describe_old_class_pvcs<'a>(
     if described.is_empty() {
         return None;
     }
-    let help = describe_replacing(roster, ordinals, "on a new PVC");
+    let help = describe_replacing(desired, roster, ordinals, "on a new PVC");
     Some(message!(
         "{pvcs}, but the stack file says `{wanted}`: {help}",
         pvcs = described.join(", "),

@@ -27,7 +27,7 @@ use crate::{
     },
     world::{
         observed::{Live, Observed, Pvc},
-        roster::{MemberFacts, Roster},
+        roster::MemberFacts,
         rules::pvcs::expansion::{
             find_proof_of_fixed_size, find_refusal_of_size, has_expandable_class, has_expansion_recovery,
             may_allow_expansion, needs_remount, request_to_lower,
@@ -199,14 +199,14 @@ fn cannot_expand_reason(context: PlanContext<'_>, size: Quantity, stuck: &[&(usi
     let help = if stuck.iter().any(|(_, pvc)| !has_expandable_class(live, pvc)) {
         "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
          `storage.size` back to its previous value"
-    } else if context.roster.has_one_member() {
+    } else if context.roster.has_one_member(context.desired.stack.members.into()) {
         "set `storage.size` back to its previous value, and grow the cluster to three members. You can then increase \
          the size and replace the members"
     } else {
         "if the driver's error names a cause that you can fix, such as a snapshot of the volume, fix that. Otherwise set \
          `storage.size` back to its previous value"
     };
-    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(context.roster, help, stuck))
+    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(context, help, stuck))
         .with_stack_key("storage.size")
 }
 
@@ -216,7 +216,7 @@ fn cannot_lower_reason(context: PlanContext<'_>, size: Quantity, overstated: &[&
         let help = "wait until the expansion has finished or failed, and plan again".into();
         ("the storage driver is still working on that request", help)
     } else {
-        let help = with_replace_advice(context.roster, REVERT_SIZE, overstated);
+        let help = with_replace_advice(context, REVERT_SIZE, overstated);
         ("before version 1.32, Kubernetes does not let a request be lowered", help)
     };
     let reason =
@@ -230,7 +230,7 @@ fn cannot_shrink_reason(context: PlanContext<'_>, size: Quantity, large: &[&(usi
         describe_sizes(large, Pvc::assured_size)
     );
     let largest = large.iter().filter_map(|(_, pvc)| pvc.assured_size()).max().unwrap_or(size);
-    let help = with_replace_advice(context.roster, &format!("set `storage.size` to \"{largest}\""), large);
+    let help = with_replace_advice(context, &format!("set `storage.size` to \"{largest}\""), large);
     Blocked::because(Code::VolumeCannotShrink, reason, help).with_stack_key("storage.size")
 }
 
@@ -251,11 +251,16 @@ fn describe_size(pvc: &Pvc, size: Option<Quantity>) -> String {
 
 /// Appends the option of replacing the members, which gives them volumes of the desired size. Replacing a member
 /// requires a quorum and another member to copy the data from.
-fn with_replace_advice(roster: &Roster<'_>, help: &str, pvcs: &[&(usize, &Pvc)]) -> Message {
-    if roster.has_one_member() || !roster.has_quorum() {
+fn with_replace_advice(
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
+    help: &str,
+    pvcs: &[&(usize, &Pvc)],
+) -> Message {
+    if roster.has_one_member(desired.stack.members.into()) || !roster.has_quorum() {
         return help.into();
     }
-    let replacing = describe_replacing(roster, pvcs.iter().map(|(ordinal, _)| *ordinal), "on a new PVC");
+    let replacing =
+        describe_replacing(desired, roster, pvcs.iter().map(|(ordinal, _)| *ordinal), "on a new PVC");
     message!("{help}. Alternatively, {replacing}", help, replacing)
 }
 
@@ -277,7 +282,7 @@ pub fn mismatch_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning
             all.push(WarningCode::PvcCannotGrow.warning(message!(
                 "{size}, less than `storage.size`, and cannot grow: {replacing}",
                 size = describe_size(pvc, pvc.capacity.or(pvc.requested)),
-                replacing = describe_replacing(roster, [ordinal], "on a new PVC")
+                replacing = describe_replacing(desired, roster, [ordinal], "on a new PVC")
             )));
         }
     }

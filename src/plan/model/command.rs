@@ -2,6 +2,7 @@
 
 use super::intent::{Intent, Restore};
 use crate::{
+    desired::Desired,
     value::{
         command::Command,
         intent::Ending,
@@ -14,11 +15,12 @@ use crate::{
 /// Says how to move members to new volumes by replacing them, or why that is impossible. `place` says where they
 /// rejoin, such as "on a new PVC".
 pub fn describe_replacing(
+    desired: &Desired,
     roster: &Roster<'_>,
     ordinals: impl IntoIterator<Item = usize>,
     place: &str,
 ) -> Message {
-    if roster.has_one_member() {
+    if roster.has_one_member(desired.stack.members.into()) {
         return "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
                 cluster first"
             .into();

@@ -5,7 +5,7 @@ use std::assert_matches;
 
 use etcdctl_stack::{
     plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
-    value::member::{Alarm, Id, Member},
+    value::member::{Alarm, Id, Member, Role},
     world::observed::{
         Fetched,
         journal::{Replaced, ResolvedIntent, RunRecord, Snapshot},
@@ -213,6 +213,32 @@ fn member_cannot_be_replaced_if_it_is_unknown_or_leaving_or_the_only_one() {
     let mut world = World::of(5, THREE);
     world.intent.replace.insert("orders-4".into());
     assert_eq!(codes(&world.plan()), ["plan::leaves_anyway"]);
+}
+
+#[test]
+fn only_voter_can_be_replaced_only_if_the_learner_stays() {
+    for (members, expected) in [(1, &["plan::only_member"][..]), (3, &[])] {
+        let mut world = World::of(2, &format!("[cluster]\nmembers = {members}\n"));
+        (world.listed()[1].role, world.status("orders-1").role) = (Role::Learner, Role::Learner);
+        world.intent.replace.insert("orders-0".into());
+        assert_eq!(codes(&world.plan()), expected);
+    }
+}
+
+#[test]
+fn interrupted_replacement_of_both_members_resumes_while_one_is_removed() {
+    let old = |ordinal: u64| {
+        let pvc_uid = Some(format!("claim {ordinal}"));
+        (format!("orders-{ordinal}"), Replaced { id: Some(Id(0xa0 + ordinal)), started: true, pvc_uid })
+    };
+    let resolved_intent = ResolvedIntent { replace: [old(0), old(1)].into(), ..ResolvedIntent::default() };
+    let mut world = World::of(2, "[cluster]\nmembers = 2\n");
+    world.journal().run = Some(run(resolved_intent, None));
+    world.listed().remove(1);
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let position = |start: &str| titles(&plan).iter().position(|title| title.starts_with(start)).unwrap();
+    assert!(position("promote orders-1") < position("remove orders-0"), "{:#?}", titles(&plan));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 
 use etcdctl_stack::{
     plan::{CheckKind, CheckOutcome},
+    value::member::Role,
     world::observed::{Fetched, Lookup, Volume},
 };
 use serde_json::{Value, json};
@@ -289,6 +290,14 @@ fn advice_for_moving_the_only_member_is_to_grow_under_the_old_placement() {
         help.text().contains("without `--replace` and with a `[placement]` that still allows"),
         "{help:?}"
     );
+}
+
+#[test]
+fn stranded_voter_beside_a_learner_is_told_to_be_replaced() {
+    let mut world = with_new_pool(World::of(2, &format!("[cluster]\nmembers = 3\n{NEW_POOL}")));
+    (world.listed()[1].role, world.status("orders-1").role) = (Role::Learner, Role::Learner);
+    let help = world.plan().blocked[0].help.clone().unwrap();
+    assert!(help.text().contains("apply FILE --replace orders-0"), "{help:?}");
 }
 
 #[test]

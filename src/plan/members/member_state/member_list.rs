@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, Intent, model::context::PlanContext},
     value::{command::Command, message::message},
-    world::roster::Roster,
+    world::roster::{MemberFacts, Roster},
 };
 
 /// Blocks the plan for each member whose peer URL does not belong to this stack, unless that member is being removed.
@@ -66,7 +66,7 @@ pub fn invalid_membership_blockers(
 ) -> Vec<Blocked> {
     let mut all = ordinal_gap_blockers(desired, roster, state);
     all.extend(unstarted_voter_blockers(desired, state));
-    all.extend(block_replacing_only_member(desired, state));
+    all.extend(block_replacing_only_member(desired, roster, state));
     all.extend(block_replacing_departing_members(desired, state));
     all
 }
@@ -110,9 +110,14 @@ fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
     state.members.iter().filter(is_blocking).map(voter).collect()
 }
 
-fn block_replacing_only_member(desired: &Desired, state: &State) -> Option<Blocked> {
+fn block_replacing_only_member(desired: &Desired, roster: &Roster<'_>, state: &State) -> Option<Blocked> {
+    // A member that an interrupted run has removed rejoins before the next member leaves.
+    let has_rejoining_member = state.replace.values().any(|progress| *progress == Replacing::Removed);
+    if !state.quorum || !roster.has_one_member(state.wanted) || has_rejoining_member {
+        return None;
+    }
     let ordinal =
-        state.replace.keys().find(|ordinal| state.quorum && state.listed_ordinals() == [**ordinal])?;
+        state.replace.keys().find(|ordinal| roster.at(**ordinal).is_some_and(MemberFacts::is_voter))?;
     Some(Blocked::because(
         Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
