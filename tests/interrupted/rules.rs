@@ -281,11 +281,14 @@ impl State {
             return self.judge_end(ordinal);
         }
         let log = self.furthest().unwrap_or_default();
-        let Some(id) = self.data(ordinal).map(|data| data.id) else { return };
+        let Some((id, entries)) = self.data(ordinal).map(|data| (data.id, data.log.index)) else { return };
         if log.member(id).is_some() {
             self.against(format!("the claim of {ordinal} was deleted while it was listed"));
         }
-        self.judge_saved(&format!("the claim of {ordinal} was deleted"));
+        // A pod that has joined without receiving a single entry holds nothing to save.
+        if !self.names.data_in_pods || entries > 0 {
+            self.judge_saved(&format!("the claim of {ordinal} was deleted"));
+        }
     }
 
     /// When a stack is destroyed, data is only deleted after a snapshot was saved and all

@@ -83,28 +83,27 @@ impl<W: World> Run<'_, W> {
     /// Fails if a joining member has already started, but then lost its data when its pod was recreated. Such a member
     /// can never start again under its ID, so there is no point in waiting. Only stacks without volumes are affected.
     ///
-    /// etcd only lists a name for a member that has started.
+    /// A member that has never started also exits for lack of data if it reads the bootstrap list too early. So that
+    /// crash only counts once etcd lists the member's name.
     pub(super) async fn fail_if_joiner_lost_data(&mut self, ordinal: usize) -> Result<(), Halt> {
         if !self.names.data_in_pods {
             return Ok(());
         }
-        let has_lost_data = async |run: &Self| {
+        let read_loss = async |run: &Self| {
             let pod = run.world.pod(ordinal).await;
-            pod.found().and_then(|pod| pod.problem.as_ref()).is_some_and(PodProblem::shows_data_loss)
+            pod.found().and_then(|pod| pod.problem.clone()).filter(PodProblem::shows_data_loss)
         };
-        if !has_lost_data(self).await {
-            return Ok(());
-        }
+        let Some(loss) = read_loss(self).await else { return Ok(()) };
         let name = self.names.member(ordinal);
         let peer_url = self.names.peer_url(ordinal);
         let membership = self.try_read_member_list(Some(ordinal)).await?.response();
         let listed = membership.as_ref().and_then(|list| list.at(&peer_url));
-        if listed.is_none_or(|member| member.name.is_empty()) {
+        if listed.is_none_or(|member| member.name.is_empty() && !loss.shows_lost_entries()) {
             return Ok(());
         }
         // The pod's status can still show an earlier crash just after the member has started, so check again.
         self.pause(2 * SECOND).await?;
-        if self.world.status(ordinal).await.is_err() && has_lost_data(self).await {
+        if self.world.status(ordinal).await.is_err() && read_loss(self).await.is_some() {
             return Err(Halt::because(format!("{name} lost its pod, and therefore its data, while joining")));
         }
         Ok(())

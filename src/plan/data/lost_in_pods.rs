@@ -33,9 +33,11 @@ pub fn members_to_replace<'a>(
 ) -> impl Iterator<Item = (&'a MemberFacts<'a>, Replaced)> {
     let highest = roster.highest_listed_ordinal();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
-        let pvc_uid = member.record.map(|record| record.pvc_uid.clone());
+        // A pod that has joined again under the member's ID holds data with that ID, so it has to be deleted too.
+        let rejoined = member.pod.filter(|_| member.has_lost_entries()).map(|pod| &pod.uid);
+        let pvc_uid = rejoined.or(member.record.map(|record| &record.pvc_uid)).cloned();
         let is_gone = match member.listed {
-            Some(_) => member.has_started() && !member.has_data_in_pod(),
+            Some(_) => member.has_lost_entries() || member.has_started() && !member.has_data_in_pod(),
             // A run that was replacing the member was interrupted, or someone removed the member.
             None => member.record.is_some(),
         };

@@ -311,7 +311,8 @@ pub fn maintenance_frees_space(context: PlanContext<'_>) -> bool {
 /// Returns the members to pass to `--replace`. Among the members within the desired size, these are:
 ///
 /// - a member that etcd no longer lists, although it lists a higher ordinal,
-/// - a learner while the NOSPACE alarm is raised, or a stranded learner that has never started,
+/// - a learner while the NOSPACE alarm is raised,
+/// - a learner without a name that is stranded, or has lost Raft entries,
 /// - a voter that has never started,
 /// - a member that has started, and for which `MemberFacts::should_be_replaced` holds.
 ///
@@ -332,7 +333,7 @@ pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
         match (member.role, facts.has_started()) {
             (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,
             (Role::Learner, _) if roster.has_space_alarm() => true,
-            (Role::Learner, false) => facts.is_volume_unreachable(),
+            (Role::Learner, false) => facts.is_volume_unreachable() || facts.has_lost_entries(),
             (Role::Voter, false) => true,
             (_, true) => facts.should_be_replaced(),
         }

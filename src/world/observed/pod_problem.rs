@@ -41,6 +41,13 @@ impl PodProblem {
         !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
+    /// Whether the crash log shows that the member has lost Raft entries that it had acknowledged. Unlike an empty
+    /// volume, that also proves a loss for a joining member that has not published its name yet.
+    pub(crate) fn shows_lost_entries(&self) -> bool {
+        let loss = self.log_tail.as_deref().and_then(crash_log::loss);
+        self.shows_data_loss() && loss == Some(crash_log::Loss::VolumeBehind)
+    }
+
     /// Whether the process has exited without logging a fault that we recognize, and is only waiting to be restarted.
     pub(crate) fn is_unexplained_exit(&self) -> bool {
         self.reason.is_exit()

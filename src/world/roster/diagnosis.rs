@@ -310,6 +310,11 @@ impl MemberFacts<'_> {
         self.pod.is_some() && !is_replaced && self.diagnosis.loss.is_none()
     }
 
+    /// Whether the member is down because it has [lost Raft entries](PodProblem::shows_lost_entries).
+    pub(crate) fn has_lost_entries(&self) -> bool {
+        self.response().is_none() && self.pod_problem().is_some_and(PodProblem::shows_lost_entries)
+    }
+
     /// Whether etcd's last crash message says that it found no data, even if the process was then killed.
     pub(crate) fn has_logged_empty_volume(&self) -> bool {
         self.diagnosis.loss == Some(Loss::VolumeEmpty)

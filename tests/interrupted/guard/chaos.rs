@@ -77,6 +77,22 @@ fn guard_repair_completes_if_the_joining_member_is_evicted_or_wiped() {
     }
 }
 
+/// In an idle cluster, a learner acknowledges Raft entries long before it publishes its name.
+#[test]
+fn guard_repair_does_not_time_out_if_a_learner_without_a_name_is_evicted() {
+    let world = guarded(MEMORY, PODS);
+    world.state.borrow_mut().obstacles.is_idle = true;
+    world.lose_pod(2);
+    let whole = world.clone();
+    Guard::default().mends(&whole, 3).unwrap();
+    for call in (0..whole.calls()).filter(|call| whole.history()[*call] != "promote") {
+        let (world, mut guard) = (world.clone(), Guard::default());
+        world.state.borrow_mut().blow = Some((call, Blow::Evict, 2));
+        guard.mends(&world, 3).unwrap_or_else(|why| panic!("before call {call}: {why}"));
+        assert!(!guard.story(&world).contains("timed out"), "before call {call}: {}", guard.story(&world));
+    }
+}
+
 #[test]
 fn guard_only_reports_an_unresponsive_member_without_proof_of_data_loss() {
     let harms: [fn(&Simulator); 4] = [

@@ -293,6 +293,21 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
 }
 
 #[test]
+fn status_suggests_replacing_a_learner_without_a_name_only_if_it_has_lost_entries() {
+    for (log, is_lost) in [("panic: tocommit(9) is out of range", true), ("couldn't find local name", false)]
+    {
+        let mut world = World::bootstrapped();
+        world.journal().members.remove("orders-2");
+        let learner = &mut world.listed()[2];
+        (learner.role, learner.name, learner.client_urls) = (Role::Learner, String::new(), Vec::new());
+        make_unresponsive(&mut world, 2, Some(log));
+        let remedy = status(&world).remedy;
+        let replaces = matches!(&remedy, Some(Remedy::Apply { flags, .. }) if flags.iter().any(|flag| flag.contains("--replace")));
+        assert_eq!(replaces, is_lost, "{remedy:?}");
+    }
+}
+
+#[test]
 fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     let mut world = crate::members::in_pods::bootstrapped();
     world.listed()[0].role = Role::Learner;

@@ -139,7 +139,7 @@ pub fn unreached(context: GuardContext<'_>, member: &MemberFacts<'_>) -> Option<
 }
 
 /// Returns the repair that a member needs and a description of the proof. Returns `None` if data loss is not
-/// proven, if the member is leaving in a scale-down anyway, or if it has never started.
+/// proven, if the member is leaving in a scale-down anyway, or if it has never had data.
 fn repair_and_proof(
     GuardContext { desired, roster, .. }: GuardContext<'_>,
     member: &MemberFacts<'_>,
