@@ -33,14 +33,16 @@ pub fn members_to_replace<'a>(
 ) -> impl Iterator<Item = (&'a MemberFacts<'a>, Replaced)> {
     let highest = roster.highest_listed_ordinal();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
-        // A pod that has joined again under the member's ID holds data with that ID, so it has to be deleted too.
-        let rejoined = member.pod.filter(|_| member.has_lost_entries()).map(|pod| &pod.uid);
-        let pvc_uid = rejoined.or(member.record.map(|record| &record.pvc_uid)).cloned();
-        let is_gone = match member.listed {
-            Some(_) => member.has_lost_entries() || member.has_started() && !member.has_data_in_pod(),
-            // A run that was replacing the member was interrupted, or someone removed the member.
-            None => member.record.is_some(),
-        };
+        // The current pod has to be deleted too if it may hold data under the old ID: it has joined with that ID, or
+        // the journal no longer says which pod the removed member had.
+        let may_hold_old_data =
+            member.has_lost_entries() || member.listed.is_none() && member.record.is_none();
+        let current_pod = member.pod.filter(|_| may_hold_old_data).map(|pod| &pod.uid);
+        let pvc_uid = current_pod.or(member.record.map(|record| &record.pvc_uid)).cloned();
+        // A member below the highest ordinal is missing if its replacement was interrupted, or if someone removed it.
+        let is_gone = member.listed.is_none()
+            || member.has_lost_entries()
+            || member.has_started() && !member.has_data_in_pod();
         is_gone.then(|| (member, Replaced { id: member.id(), started: true, pvc_uid }))
     })
 }

@@ -455,8 +455,9 @@ fn classify_pvcs(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) ->
             return Some(match members.contains_key(&member.ordinal) {
                 true if replaced.is_some_and(|old| old.id == member.id() && is_new(old)) => Volume::Fresh,
                 true => Volume::Held,
-                // Only the pod that the journal recorded holds old data. Any other pod is empty and waiting to join.
-                false if is_recorded => Volume::Old,
+                // Only a pod that the journal or the replacement names holds old data. Any other pod is empty and
+                // waiting to join.
+                false if is_recorded || replaced.is_some_and(|old| !is_new(old)) => Volume::Old,
                 false => Volume::Fresh,
             });
         }

@@ -97,6 +97,17 @@ fn interrupted_replacement_of_an_in_memory_member_resumes_by_adding_a_learner() 
 }
 
 #[test]
+fn removed_in_memory_member_rejoins_in_a_new_pod_even_if_it_is_not_recorded() {
+    let mut world = bootstrapped();
+    world.listed().remove(1);
+    world.etcd_state().statuses.insert("orders-1".to_owned(), Err("nobody listens".to_owned()));
+    world.journal().members.remove("orders-1");
+    let plan = world.unblocked_plan();
+    let position = |start: &str| titles(&plan).iter().position(|title| title.starts_with(start)).unwrap();
+    assert!(position("recreate the pod of orders-1") < position("add orders-1"), "{:#?}", titles(&plan));
+}
+
+#[test]
 fn losing_most_in_memory_pods_is_reported_as_data_loss() {
     let lost_two: Change = &|world| {
         ["orders-1", "orders-2"].iter().for_each(|member| lose(world, member));
