@@ -246,6 +246,9 @@ fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Opti
     if is_restoring && plain_plan.is_applicable() {
         return causes::delete_pods_blocking_restore(context, plain_plan).map(Advice::from);
     }
+    if let Some(remedy) = last_copy::advise_saving_without_recovery(context) {
+        return Some(remedy.into());
+    }
     let remains = restore::recoverable_data(context);
     let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
     if is_blocked_by(Code::CannotRecover) {

@@ -162,7 +162,8 @@ fn following_the_advice_reaches_no_dead_end_after_runs_are_killed() {
 /// Each once ended in a dead end, or without a route back.
 #[test]
 fn following_the_advice_reaches_no_dead_end_after_failed_steps_and_manual_edits() {
-    let seeds = [93, 324, 1401, 1682, 2307, 6726, 7540, 8969, 10538, 11097, 11431, 14235, 17360, 19070];
+    let seeds =
+        [93, 324, 1401, 1682, 2307, 6726, 7540, 8645, 8969, 9629, 10538, 11097, 11431, 14235, 17360, 19070];
     nothing_wrong(&seeds.into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
 }
 

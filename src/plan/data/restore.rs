@@ -62,7 +62,8 @@ pub use lost::{has_lost_restored_volume, is_beyond_repair, may_revive};
 
 use recover::describe_recoverable_data;
 pub use recover::{
-    Remains, describe_writes_only_in_wal, recoverable_data, recoverable_data_on_request, recovery_advice,
+    Remains, check_enough_voters_are_recorded, describe_writes_only_in_wal, recoverable_data,
+    recoverable_data_on_request, recovery_advice,
 };
 pub use room::{check_free_space, required_space_warning};
 use room::{check_rebuild_size, check_volume_capacity};

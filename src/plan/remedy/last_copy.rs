@@ -1,7 +1,7 @@
 //! Advice that protects the last copy of the data in a cluster without a quorum.
 //!
 //! These rules are about clusters that will not serve again as they are: their PVCs are being deleted, their data
-//! is only in the pods that are left, or their volumes are full and cannot grow.
+//! is only in the pods that are left, their volumes are full and cannot grow, or their journal is incomplete.
 //!
 //! For example, a namespace is being deleted, its pods are gone, and only a finalizer keeps the three PVCs. The
 //! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
@@ -21,8 +21,8 @@ use crate::{
 /// The patch that keeps a PersistentVolume when its PVC is deleted.
 pub(super) const RETAIN_PATCH: &str = r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#;
 
-/// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the three cases in
-/// the module comment applies.
+/// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the first three cases
+/// in the module comment applies.
 pub fn preserve_data(context: PlanContext<'_>) -> Option<Advice> {
     if context.roster.has_quorum() {
         return None;
@@ -31,6 +31,26 @@ pub fn preserve_data(context: PlanContext<'_>) -> Option<Advice> {
         .map(Advice::from)
         .or_else(|| advise_on_quorum_loss_without_pvcs(context))
         .or_else(|| advise_larger_volumes(context).map(Advice::from))
+}
+
+/// Advises saving and restoring a member's snapshot if the quorum is lost for good, but the journal records too few
+/// members for a recovery.
+pub fn advise_saving_without_recovery(
+    context @ PlanContext { roster, .. }: PlanContext<'_>,
+) -> Option<Remedy> {
+    let is_lost =
+        |member: &&MemberFacts<'_>| member.is_voter() && member.has_started() && member.cannot_start_again();
+    let lost = roster.members().filter(is_lost).count();
+    if lost == 0 || roster.voters() - lost >= quorum(roster.voters()) {
+        return None;
+    }
+    let refusal = restore::check_enough_voters_are_recorded(context)?;
+    let what = message!(
+        "{help}. The quorum is lost for good, and `--recover` is blocked, because {reason}",
+        help = refusal.help_message(),
+        reason = refusal.reason
+    );
+    Some(Remedy::ByHand { what })
 }
 
 /// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or

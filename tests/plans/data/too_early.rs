@@ -1,10 +1,13 @@
 //! `--recover` is blocked if the recovery could not finish, or could discard more data than necessary.
 
-use etcdctl_stack::{plan::Restore, world::observed::PodProblem};
+use etcdctl_stack::{
+    plan::{Remedy, Restore, remedy},
+    world::observed::PodProblem,
+};
 
 use crate::harness::{
     faults::dies,
-    worlds::{World, reasons},
+    worlds::{NOW, World, reasons},
 };
 
 /// These members exit with a damaged log, and a recovery is requested.
@@ -38,6 +41,17 @@ fn recover_is_blocked_by_an_unmountable_volume_only_if_it_belongs_to_the_first_m
     let mut world = recovering([0, 1]);
     strand(&mut world, 2);
     assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
+fn advice_is_to_save_and_restore_a_snapshot_if_too_few_members_are_recorded() {
+    let mut world = recovering([1, 2]);
+    world.intent.restore = None;
+    world.journal().members.retain(|name, _| name == "orders-0");
+    let remedy = remedy(&world.desired, &world.observed(), &world.plan(), NOW);
+    let Some(Remedy::ByHand { what }) = &remedy else { panic!("{remedy:?}") };
+    assert!(what.text().contains("--member orders-0 -- etcdctl snapshot save"), "{what:?}");
+    assert!(what.text().contains("--restore SNAPSHOT"), "{what:?}");
 }
 
 #[test]

@@ -155,15 +155,8 @@ fn check_recovery_is_needed(
             ),
         );
     }
-    if all_voters.len() < quorum(roster.voters()) {
-        let member =
-            roster.members().find(|member| member.response().is_some()).map_or("NAME", |member| &member.name);
-        let help = message!(
-            "save a snapshot from a member that still answers: run {save}, then use {restore}",
-            save = Command::save_member_snapshot(member),
-            restore = Command::restore_with_placeholder(),
-        );
-        return not_yet("the journal does not record enough members to form a quorum", help);
+    if let Some(reason) = check_enough_voters_are_recorded(context) {
+        return Some(reason);
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = pending_run(desired, live);
@@ -192,6 +185,24 @@ fn check_recovery_is_needed(
     };
     let stranded = unreachable_volume_help(&left).map_or_default(|how| format!(". {how}"));
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
+}
+
+/// Blocks a recovery if the journal records fewer members than a quorum of the voters that etcd lists. That happens
+/// during an adoption, and between the promotion of the second member and its record.
+pub fn check_enough_voters_are_recorded(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+) -> Option<Blocked> {
+    if voters(desired, &observed.live, roster).len() >= quorum(roster.voters()) {
+        return None;
+    }
+    let member =
+        roster.members().find(|member| member.response().is_some()).map_or("NAME", |member| &member.name);
+    let help = message!(
+        "save a snapshot from a member that still answers: run {save}, then use {restore}",
+        save = Command::save_member_snapshot(member),
+        restore = Command::restore_with_placeholder(),
+    );
+    not_yet("the journal does not record enough members to form a quorum", help)
 }
 
 fn not_yet(reason: impl Into<Message>, help: impl Into<Help>) -> Option<Blocked> {
