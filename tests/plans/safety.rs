@@ -14,7 +14,7 @@ use etcdctl_stack::{
 use crate::{
     harness::{
         faults::dies,
-        worlds::{World, codes, reasons, titles},
+        worlds::{World, codes, position, reasons, titles},
     },
     members::in_pods,
 };
@@ -22,12 +22,6 @@ use crate::{
 /// Links are in no recording, so this plan is not compared with one.
 fn planned(world: &World) -> Plan {
     world.unchecked_plan()
-}
-
-#[track_caller]
-fn position(plan: &Plan, start: &str) -> usize {
-    let found = titles(plan).iter().position(|title| title.starts_with(start));
-    found.unwrap_or_else(|| panic!("no step begins with `{start}`: {:#?}", titles(plan)))
 }
 
 #[test]

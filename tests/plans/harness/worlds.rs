@@ -520,6 +520,13 @@ pub fn titles(plan: &Plan) -> Vec<&str> {
     plan.steps.iter().map(|step| step.title.as_str()).collect()
 }
 
+/// Returns the index of the first step whose title begins with `start`.
+#[track_caller]
+pub fn position(plan: &Plan, start: &str) -> usize {
+    let found = titles(plan).iter().position(|title| title.starts_with(start));
+    found.unwrap_or_else(|| panic!("no step begins with `{start}`: {:#?}", titles(plan)))
+}
+
 pub fn codes(plan: &Plan) -> Vec<&str> {
     plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect()
 }

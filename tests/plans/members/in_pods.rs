@@ -7,7 +7,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{Change, NOW, World, codes, days, reasons, stack, titles},
+    worlds::{Change, NOW, World, codes, days, position, reasons, stack, titles},
 };
 
 mod disk;
@@ -103,8 +103,11 @@ fn removed_in_memory_member_rejoins_in_a_new_pod_even_if_it_is_not_recorded() {
     world.etcd_state().statuses.insert("orders-1".to_owned(), Err("nobody listens".to_owned()));
     world.journal().members.remove("orders-1");
     let plan = world.unblocked_plan();
-    let position = |start: &str| titles(&plan).iter().position(|title| title.starts_with(start)).unwrap();
-    assert!(position("recreate the pod of orders-1") < position("add orders-1"), "{:#?}", titles(&plan));
+    assert!(
+        position(&plan, "recreate the pod of orders-1") < position(&plan, "add orders-1"),
+        "{:#?}",
+        titles(&plan)
+    );
 }
 
 #[test]

@@ -16,7 +16,7 @@ use serde_json::json;
 use crate::harness::{
     records::run,
     warnings::{WarningTexts, first_warning_starts},
-    worlds::{NOW, World, codes, node, pvc, reasons, titles, voter},
+    worlds::{NOW, World, codes, node, position, pvc, reasons, titles, voter},
 };
 
 const THREE: &str = "[cluster]\nmembers = 3\n";
@@ -237,8 +237,7 @@ fn interrupted_replacement_of_both_members_resumes_while_one_is_removed() {
     world.listed().remove(1);
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
-    let position = |start: &str| titles(&plan).iter().position(|title| title.starts_with(start)).unwrap();
-    assert!(position("promote orders-1") < position("remove orders-0"), "{:#?}", titles(&plan));
+    assert!(position(&plan, "promote orders-1") < position(&plan, "remove orders-0"), "{:#?}", titles(&plan));
 }
 
 #[test]
